@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use data_encoding::HEXLOWER;
 use sha2::{Digest as _, Sha256};
 
@@ -10,6 +10,13 @@ use sha2::{Digest as _, Sha256};
 pub(crate) const CNI: &str = "/usr/lib/cni";
 /// Programs that must be on the path.
 const TOOLS: [&str; 7] = ["containerd", "containerd-shim-runc-v2", "ctr", "runc", "nft", "ip", "nsenter"];
+/// The sources from which `.ci/postgres` builds, in the order in which it hashes them.
+const ADDITIONS: [&str; 4] = [
+    include_str!("../postgres/go.mod"),
+    include_str!("../postgres/go.sum"),
+    include_str!("../postgres/coredns/main.go"),
+    include_str!("../postgres/web/main.go"),
+];
 
 /// A version of Kubernetes that `.ci/kubernetes` builds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,16 +56,26 @@ impl Kubernetes {
 
     /// Returns the directory of the programs. As in `.ci/kubernetes`, the hash of the Go module names it.
     fn directory(self) -> Result<PathBuf> {
-        let cache = match (std::env::var_os("VERBUND_CACHE"), std::env::var_os("HOME")) {
-            (Some(cache), _) => PathBuf::from(cache),
-            (None, Some(home)) => PathBuf::from(home).join(".cache/verbund"),
-            (None, None) => {
-                bail!("neither VERBUND_CACHE nor HOME is set, so the binaries of Kubernetes cannot be found")
-            }
-        };
-        let key = HEXLOWER.encode(&Sha256::digest(self.module().concat()));
-        Ok(cache.join("kubernetes").join(&key[..16]).join("bin"))
+        Ok(cached("kubernetes", &self.module())?.join("bin"))
     }
+}
+
+/// Returns the directory in the cache that the hash of these sources names.
+fn cached(kind: &str, sources: &[&str]) -> Result<PathBuf> {
+    let cache = match (std::env::var_os("VERBUND_CACHE"), std::env::var_os("HOME")) {
+        (Some(cache), _) => PathBuf::from(cache),
+        (None, Some(home)) => PathBuf::from(home).join(".cache/verbund"),
+        (None, None) => bail!("neither VERBUND_CACHE nor HOME is set, so the testbed cannot find its programs"),
+    };
+    let key = HEXLOWER.encode(&Sha256::digest(sources.concat()));
+    Ok(cache.join(kind).join(&key[..16]))
+}
+
+/// Returns the path of a file that `.ci/postgres` builds or unpacks. Fails if it is missing.
+pub(crate) fn addition(name: &str) -> Result<PathBuf> {
+    let path = cached("postgres", &ADDITIONS)?.join(name);
+    ensure!(path.exists(), "the testbed lacks {}; `.ci/postgres` installs it", path.display());
+    Ok(path)
 }
 
 /// Directories of the programs that `.ci/kubernetes` builds.
@@ -118,6 +135,13 @@ mod tests {
             let said = crate::command::run(Command::new(script).args(arguments)).unwrap();
             assert_eq!(Path::new(said.trim()), kubernetes.directory().unwrap());
         }
+    }
+
+    #[test]
+    fn directory_of_additions_matches_its_script() {
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/postgres");
+        let said = crate::command::run(Command::new(script).arg("where")).unwrap();
+        assert_eq!(Path::new(said.trim()), cached("postgres", &ADDITIONS).unwrap());
     }
 
     #[test]

@@ -13,6 +13,7 @@ use crate::binaries::on_path;
 use crate::command::run;
 use file::Entry;
 pub use file::ImageFile;
+pub(crate) use layout::architecture;
 
 /// Image of the container that holds a pod's namespaces.
 pub(crate) const PAUSE: &str = "verbund.de/testbed/pause:1";

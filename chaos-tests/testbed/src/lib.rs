@@ -31,7 +31,8 @@
 //! **Sites alternate between two versions of Kubernetes.** The first site runs the newest, the second the oldest that is supported,
 //! and so on.
 //!
-//! It needs root, Linux with nftables, and the programs that `.ci/kubernetes` installs and builds.
+//! It needs root, Linux with nftables, and the programs that `.ci/kubernetes` installs and builds. [`Site::start_services`] and
+//! [`Site::install_postgres`] also need those of `.ci/postgres`.
 //!
 //! **Never in this crate**: knowledge of Verbund. Only the tests know daemons, agents and workloads.
 
@@ -55,7 +56,7 @@ pub use cluster::Component;
 pub use image::{Image, ImageFile};
 pub use process::{Process, ProcessId, Signal, Usage, tail, usage_of};
 pub use root::may_run;
-pub use site::Site;
+pub use site::{Site, WEB_IMAGE, postgres_image};
 pub use space::Space;
 pub use testbed::{Remains, Testbed};
 pub use wait::{WAIT_TIMEOUT, until, until_async, until_blocking};

@@ -9,11 +9,15 @@ use std::time::Instant;
 
 use anyhow::{Context as _, Result};
 use clap::Parser as _;
+use futures::future::try_join_all;
 use options::{Action, Options};
-use verbund_testbed::{Space, Testbed};
+use verbund_testbed::{Site, Space, Testbed};
 
 /// Default names of the sites.
 const NAMES: [&str; 5] = ["mitte", "nord", "sued", "ost", "west"];
+/// Number and size of the volumes that a site offers with `--postgres`.
+const VOLUMES: usize = 8;
+const VOLUME_GIBIBYTES: u32 = 4;
 
 #[tokio::main]
 async fn main() -> ExitCode {
@@ -29,7 +33,7 @@ async fn main() -> ExitCode {
 async fn act(options: Options) -> Result<()> {
     let directory = &options.directory;
     match &options.action {
-        Action::Up { sites, names } => up(&options, *sites, names).await,
+        Action::Up { sites, names, services, postgres } => up(&options, *sites, names, *services, *postgres).await,
         Action::Down { all } => down(&options, *all).await,
         Action::Status => show::status(directory),
         Action::Shell { site } => shell(&options, site),
@@ -46,7 +50,7 @@ async fn act(options: Options) -> Result<()> {
     }
 }
 
-async fn up(options: &Options, sites: u8, names: &[String]) -> Result<()> {
+async fn up(options: &Options, sites: u8, names: &[String], services: bool, postgres: bool) -> Result<()> {
     let names: Vec<&str> = match names {
         [] => NAMES.into_iter().take(sites.into()).collect(),
         names => names.iter().map(String::as_str).collect(),
@@ -54,8 +58,12 @@ async fn up(options: &Options, sites: u8, names: &[String]) -> Result<()> {
     println!("starting {} ...", names.join(", "));
     let start = Instant::now();
     let mut testbed = Testbed::new(&options.directory).await?;
+    let starting = async {
+        let sites = testbed.sites(&names).await?;
+        try_join_all(sites.iter().map(|site| equip(site, services, postgres))).await
+    };
     tokio::select! {
-        started = testbed.sites(&names) => { started?; }
+        started = starting => { started?; }
         _ = tokio::signal::ctrl_c() => {
             println!("stopping");
             return testbed.stop().await;
@@ -66,6 +74,17 @@ async fn up(options: &Options, sites: u8, names: &[String]) -> Result<()> {
     println!("ready after {:.1} s\n", start.elapsed().as_secs_f64());
     show::sites(&testbed);
     show::hints(&options.directory, &testbed);
+    Ok(())
+}
+
+async fn equip(site: &Site, services: bool, postgres: bool) -> Result<()> {
+    if services || postgres {
+        site.start_services().await?;
+    }
+    if postgres {
+        site.offer_volumes(VOLUMES, VOLUME_GIBIBYTES).await?;
+        site.install_postgres().await?;
+    }
     Ok(())
 }
 

@@ -54,6 +54,11 @@ pub(crate) fn first_service(slot: u8, number: u8) -> Ipv4Addr {
     Ipv4Addr::new(10, 160 + slot, 100 + number, 1)
 }
 
+/// Returns the address of the Service of a space's name server.
+pub(crate) fn name_server(slot: u8, number: u8) -> Ipv4Addr {
+    Ipv4Addr::new(10, 160 + slot, 100 + number, 10)
+}
+
 /// Returns true if another program on this machine uses the network of this slot.
 pub(crate) fn is_taken(slot: u8) -> Result<bool> {
     let routes = ip(&format!("-4 route show root 10.{}.0.0/16", 160 + slot))?;
@@ -87,7 +92,7 @@ pub(crate) fn create_space(slot: u8, name: &str, number: u8) -> Result<()> {
 }
 
 /// Pods use the address of their site. Only the API server's Service is redirected, because programs in pods look for it by
-/// themselves. There is no kube-proxy, so other Services do not work.
+/// themselves. Other Services need kube-proxy.
 fn pod_rules(slot: u8, number: u8) -> String {
     let (pods, service, address) = (pods(slot, number), first_service(slot, number), address(slot, number));
     let lead = format!("ip daddr {service} tcp dport 443 dnat to {address}:6443");
@@ -108,6 +113,26 @@ fn pod_rules(slot: u8, number: u8) -> String {
 }}
 "
     )
+}
+
+/// Drops or passes the packets that a space forwards between its pods and other spaces. The machine itself still reaches the pods.
+pub(crate) fn set_pods_cut_off(slot: u8, space: &str, cut_off: bool) -> Result<()> {
+    let mut rules = String::from("table ip cut\ndelete table ip cut\n");
+    if cut_off {
+        let others = format!("{}-{}", address(slot, 1), address(slot, SPACES));
+        rules += &format!(
+            "table ip cut {{
+ chain pods {{
+  type filter hook forward priority 0
+  iifname \"eth0\" ip saddr {others} drop
+  oifname \"eth0\" ip daddr {others} drop
+ }}
+}}
+"
+        );
+    }
+    run_with(inside(slot, space).args(["nft", "-f", "-"]), &rules).context("changing the links of pods")?;
+    Ok(())
 }
 
 /// Returns a command that runs inside a space. The caller adds program and arguments. `ip netns exec` would mount a new `/sys`,

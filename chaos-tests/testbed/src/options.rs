@@ -26,6 +26,12 @@ pub(crate) enum Action {
         /// Names of the sites, instead of their number.
         #[arg(conflicts_with = "sites")]
         names: Vec<String>,
+        /// Starts kube-proxy and a name server in each site.
+        #[arg(long)]
+        services: bool,
+        /// Installs CloudNativePG in each site, with Services and volumes.
+        #[arg(long)]
+        postgres: bool,
     },
     /// Stops all sites, and removes their files except the logs.
     Down {

@@ -1,5 +1,8 @@
 //! A space with a Kubernetes cluster.
 
+mod postgres;
+mod services;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::future::Future;
@@ -16,10 +19,12 @@ use crate::binaries::{Binaries, Kubernetes, on_path};
 use crate::cluster::{self, Component, Layout};
 use crate::command::{run, run_with};
 use crate::image::Image;
+use crate::network;
 use crate::process::{Process, ProcessId, Signal, tail};
 use crate::space::{Space, lock};
 use crate::teardown;
 use crate::wait::until;
+pub use postgres::{WEB_IMAGE, postgres_image};
 
 /// A [`Space`] with a real cluster of one node, which has the site's name. Clones refer to the same site.
 #[derive(Clone, Debug)]
@@ -123,9 +128,19 @@ impl Site {
         tokio::task::spawn_blocking(move || run_with(&mut command, &manifest)).await?
     }
 
-    /// Offers `count` persistent volumes of this size. A volume and its content are deleted with its claim.
+    /// Offers `count` persistent volumes of this size. When a claim is deleted, its volume is emptied and offered again.
     pub async fn offer_volumes(&self, count: usize, gibibytes: u32) -> Result<()> {
         self.apply(&cluster::offer_volumes(&self.layout, count, gibibytes)?).await.map(drop)
+    }
+
+    /// Drops all packets between the site's pods and other sites. Processes that were spawned in the site keep their links.
+    pub fn cut_off_pods(&self) -> Result<()> {
+        network::set_pods_cut_off(self.layout.slot(), self.name(), true)
+    }
+
+    /// Reverts [`Site::cut_off_pods`].
+    pub fn reconnect_pods(&self) -> Result<()> {
+        network::set_pods_cut_off(self.layout.slot(), self.name(), false)
     }
 
     /// Lets the site's runtime pull images from a registry with this CA certificate (PEM).

@@ -8,6 +8,7 @@ use anyhow::{Context as _, Result};
 use serde::{Deserialize, Serialize};
 
 use super::Layout;
+use super::volumes::RECYCLER;
 use crate::binaries::{Binaries, CNI, Kubernetes, on_path};
 use crate::cgroup::Cgroup;
 use crate::image::PAUSE;
@@ -162,6 +163,7 @@ fn controller_manager(layout: &Layout) -> Vec<String> {
         flag("root-ca-file", layout.pki("ca.pem").display()),
         flag("service-account-private-key-file", layout.pki("service-accounts.key").display()),
         flag("cluster-cidr", layout.pods()),
+        flag("pv-recycler-pod-template-filepath-hostpath", layout.path("volumes/recycler.yaml").display()),
         flag("service-cluster-ip-range", layout.services()),
     ]
 }
@@ -201,7 +203,8 @@ pub(crate) fn write_configuration(layout: &Layout) -> Result<()> {
     write("audit/policy.yaml", AUDIT_POLICY.to_owned())?;
     write("cni/10-testbed.conflist", network_configuration(layout))?;
     write("kubelet/config.yaml", kubelet_configuration(layout))?;
-    // The testbed has no name server. Programs use addresses.
+    write("volumes/recycler.yaml", RECYCLER.to_owned())?;
+    // No name server answers for names outside the cluster.
     write("kubelet/resolv.conf", String::new())
 }
 

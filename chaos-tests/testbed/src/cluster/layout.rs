@@ -112,6 +112,10 @@ impl Layout {
         network::services(self.slot, self.number)
     }
 
+    pub(crate) fn name_server(&self) -> Ipv4Addr {
+        network::name_server(self.slot, self.number)
+    }
+
     pub(crate) fn first_service(&self) -> Ipv4Addr {
         network::first_service(self.slot, self.number)
     }

@@ -11,8 +11,24 @@ use super::Layout;
 /// Storage class of a site's volumes, and default for claims.
 const CLASS: &str = "testbed";
 
+/// The pod with which the controller manager empties a released volume. It fills in the volume's path.
+pub(super) const RECYCLER: &str = "\
+apiVersion: v1
+kind: Pod
+metadata: {name: recycler, namespace: default}
+spec:
+  restartPolicy: Never
+  volumes: [{name: volume, hostPath: {path: /nowhere}}]
+  containers:
+  - name: recycler
+    image: verbund.de/testbed/busybox:1
+    imagePullPolicy: Never
+    command: [find, /volume, -mindepth, '1', -delete]
+    volumeMounts: [{name: volume, mountPath: /volume}]
+";
+
 /// Creates the directories of `count` volumes, and returns the manifest that offers them. Like node-local volumes elsewhere, they
-/// are bound when a pod needs them. **A volume and its content are deleted with its claim.**
+/// are bound when a pod needs them. **When a claim is deleted, its volume is emptied and offered again.**
 pub(crate) fn offer(layout: &Layout, count: usize, gibibytes: u32) -> Result<String> {
     let class = json!({
         "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass",
@@ -29,7 +45,7 @@ pub(crate) fn offer(layout: &Layout, count: usize, gibibytes: u32) -> Result<Str
             "apiVersion": "v1", "kind": "PersistentVolume", "metadata": { "name": format!("{CLASS}-{number}") },
             "spec": {
                 "storageClassName": CLASS, "capacity": { "storage": format!("{gibibytes}Gi") },
-                "accessModes": ["ReadWriteOnce", "ReadWriteMany"], "persistentVolumeReclaimPolicy": "Delete",
+                "accessModes": ["ReadWriteOnce", "ReadWriteMany"], "persistentVolumeReclaimPolicy": "Recycle",
                 "hostPath": { "path": directory, "type": "Directory" },
             },
         }));

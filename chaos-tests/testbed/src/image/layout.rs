@@ -135,7 +135,7 @@ fn header(kind: EntryType, mode: u32) -> Header {
 }
 
 /// Returns Go's name of this machine's architecture.
-fn architecture() -> &'static str {
+pub(crate) fn architecture() -> &'static str {
     match std::env::consts::ARCH {
         "x86_64" => "amd64",
         "aarch64" => "arm64",
