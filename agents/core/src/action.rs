@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use verbund_model::WorkloadName;
-use verbund_model::resource::CopyPhase;
+use verbund_model::resource::{CopyPhase, DatabaseReport};
 
 use crate::object::{Object, ObjectKey};
 
@@ -39,6 +39,8 @@ pub enum Why {
     NoLease,
     /// The pods had no lease when they started, and the kubelet delays their restart (back-off).
     HadNoLease,
+    /// The database of a standby cannot follow the primary.
+    CannotFollow,
     /// Nothing needs to change. The action only reports.
     Observed,
 }
@@ -55,12 +57,18 @@ pub enum Act {
         /// In the order in which to remove them.
         objects: Vec<ObjectKey>,
     },
-    /// Prevents pods from starting: marks the namespace as fenced, then sets the quota to zero pods.
+    /// Prevents pods from starting: marks the namespace as fenced, then sets the quota to zero pods, unless replicas may run.
     SetQuotaZero { objects: Vec<Arc<Object>> },
     /// Stops traffic, by applying Services that select no pods.
     CutTraffic { objects: Vec<Arc<Object>> },
     /// Stops all pods of the namespace.
     DeletePods {
+        /// The time that they have to stop, in milliseconds.
+        grace: u32,
+    },
+    /// Stops all pods but those of the database.
+    StopPods {
+        pods: BTreeSet<String>,
         /// The time that they have to stop, in milliseconds.
         grace: u32,
     },
@@ -76,13 +84,21 @@ pub enum Act {
     SignReceipt { epoch: u64 },
     /// Reports the phase of the copy to the federation.
     Report { epoch: u64, phase: CopyPhase },
+    /// Reports on the copy's database to the federation.
+    ReportDatabase { report: DatabaseReport },
 }
 
 impl Act {
     /// Returns true for a step of fencing, which closes the namespace or ends its pods.
     #[must_use]
     pub const fn is_fencing(&self) -> bool {
-        matches!(self, Self::SetQuotaZero { .. } | Self::CutTraffic { .. } | Self::DeletePods { .. })
+        matches!(self, Self::SetQuotaZero { .. } | Self::CutTraffic { .. }) || self.stops_pods()
+    }
+
+    /// Returns true for the step of fencing that ends pods.
+    #[must_use]
+    pub const fn stops_pods(&self) -> bool {
+        matches!(self, Self::DeletePods { .. } | Self::StopPods { .. })
     }
 }
 

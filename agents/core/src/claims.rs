@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 use verbund_model::Document;
-use verbund_model::resource::ApiKind;
+use verbund_model::resource::{ApiKind, WorkloadSpec};
 
 use crate::names;
 use crate::object::{ObjectKey, declared};
@@ -53,6 +53,13 @@ pub fn claims(manifests: &[Document]) -> Vec<Claim> {
 #[must_use]
 pub fn undeclared(manifests: &[Document]) -> Vec<String> {
     claims(manifests).into_iter().filter(|claim| claim.way.is_none()).map(|claim| claim.object).collect()
+}
+
+/// Like [`undeclared`], but without the database in `data`, which follows the workload.
+#[must_use]
+pub fn staying(spec: &WorkloadSpec) -> Vec<String> {
+    let database = spec.data.as_ref().map(|data| format!("Cluster {}", data.postgres));
+    undeclared(&spec.manifests).into_iter().filter(|object| Some(object) != database.as_ref()).collect()
 }
 
 fn find(body: &Value, found: &mut Vec<Claim>) {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use verbund_model::resource::{Amounts, ApiKind, FenceLevel, Mode};
+use verbund_model::resource::{Amounts, ApiKind, Data, FenceLevel, Mode, Replication, WorkloadSpec};
 use verbund_model::{ClusterName, Document, OrgName, SecretName, WorkloadName};
 
 /// The task of the agent for a copy.
@@ -49,6 +49,28 @@ pub struct DesiredCopy {
     pub sealed_manifests: Arc<[DesiredSecret]>,
     /// The resources that it may use.
     pub amounts: Amounts,
+    /// Its database, if the workload has `data`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub database: Option<DesiredDatabase>,
+}
+
+/// A database that follows its workload.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct DesiredDatabase {
+    pub data: Data,
+    /// True if commits should wait for the standby (`rpo: 0`).
+    pub synchronous: bool,
+    /// `None` until the database has accepted writes.
+    pub replication: Option<Replication>,
+}
+
+impl DesiredDatabase {
+    /// Returns `None` for a workload without `data`.
+    #[must_use]
+    pub fn of(spec: &WorkloadSpec, replication: Option<&Replication>) -> Option<Self> {
+        Some(Self { data: spec.data.clone()?, synchronous: spec.rpo == 0, replication: replication.cloned() })
+    }
 }
 
 impl DesiredCopy {
@@ -56,6 +78,16 @@ impl DesiredCopy {
     #[must_use]
     pub const fn is_exclusive(&self) -> bool {
         matches!(self.mode, Mode::Exclusive { .. })
+    }
+
+    /// Returns the copy for an agent of a release without databases. Such an agent would reject the whole desired state. With
+    /// manifests that it cannot open, it changes no object of this workload, and reports the reason.
+    #[must_use]
+    pub fn without_database(&self) -> Option<Self> {
+        let name = self.database.as_ref()?.data.authority()?;
+        let content = SecretContent::Closed { reason: "this agent is too old for spec.data; update it".to_owned() };
+        let sealed_manifests = Arc::new([DesiredSecret { name, stamp: String::new(), content }]);
+        Some(Self { database: None, sealed_manifests, ..self.clone() })
     }
 
     /// Returns the fence level of an exclusive copy.

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use verbund_model::WorkloadName;
-use verbund_model::resource::Observation;
+use verbund_model::resource::{Data, Observation};
 
 use crate::answers::ImageQuestion;
 use crate::dry_run::TryOutcome;
@@ -16,6 +16,7 @@ use crate::images::ImageAnswers;
 use crate::mirror::MirrorAnswers;
 use crate::object::{Object, ObjectKey, Scopes};
 use crate::observed::{Observed, ObservedCopy};
+use crate::postgres::DatabaseReading;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Measured {
@@ -164,6 +165,16 @@ pub trait Driver: Send + Sync + 'static {
     fn mirrored(&self, workload: &WorkloadName, images: &BTreeSet<ImageQuestion>) -> MirrorAnswers {
         let _ = (workload, images);
         MirrorAnswers::new()
+    }
+
+    /// Reads the state of a workload's database. The reading is empty if the database does not run.
+    fn database(
+        &self,
+        workload: &WorkloadName,
+        data: &Data,
+    ) -> impl Future<Output = Result<DatabaseReading, Self::Error>> + Send {
+        let _ = (workload, data);
+        std::future::ready(Ok(DatabaseReading::default()))
     }
 
     /// Returns the last log lines of a workload's containers.

@@ -8,7 +8,7 @@ use verbund_model::ClusterName;
 use verbund_model::resource::Workload;
 
 use crate::base;
-use crate::desired::{DesiredCopy, DesiredRole};
+use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole};
 use crate::facts::Facts;
 use crate::manifest::Unfit;
 use crate::object::{Object, ObjectKey};
@@ -68,7 +68,9 @@ impl ServerDryRun {
     pub fn copy(&self, there: Option<&DesiredCopy>) -> DesiredCopy {
         let Workload { name, organisation, spec, .. } = &self.workload;
         let there = there.filter(|copy| !matches!(copy.role, DesiredRole::Gone { .. }));
+        let replication = there.and_then(|copy| copy.database.as_ref()?.replication.as_ref());
         DesiredCopy {
+            database: DesiredDatabase::of(spec, replication),
             workload: name.clone(),
             organisation: organisation.clone(),
             epoch: there.map_or(0, |copy| copy.epoch),

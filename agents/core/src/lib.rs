@@ -41,6 +41,7 @@ pub mod base;
 pub mod images;
 
 pub mod mirror;
+pub mod postgres;
 
 pub mod data;
 pub mod render;
@@ -59,7 +60,9 @@ mod samples;
 pub use action::{Act, Action, Why};
 pub use answers::{Answers, ImageQuestion};
 pub use data::{DataObject, WorkloadData};
-pub use desired::{Desired, DesiredCopy, DesiredLease, DesiredRole, DesiredSecret, SecretContent, SecretText};
+pub use desired::{
+    Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, SecretContent, SecretText,
+};
 pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};
 pub use facts::Facts;

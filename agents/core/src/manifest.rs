@@ -18,7 +18,7 @@ pub use self::lists::{document, unfold};
 pub use self::problem::Problem;
 use crate::desired::DesiredCopy;
 use crate::object::{ObjectKey, Scope, Scopes};
-use crate::role::Role;
+use crate::role::{self, Role};
 use crate::secret::{self, Unreadable, in_data};
 use crate::{names, pods};
 
@@ -153,6 +153,14 @@ pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, U
         let clusters = clusters(&manifest.body);
         clusters.is_empty() || clusters.contains(&cluster.name.as_str())
     });
+    // The database runs at the standby, too.
+    let is_database = |body: &Value| copy.database.as_ref().is_some_and(|wanted| wanted.data.is_cluster(body));
+    for manifest in manifests.iter_mut().filter(|manifest| is_database(&manifest.body)) {
+        let annotations = &mut manifest.body["metadata"]["annotations"];
+        if annotations.is_null() || annotations.is_object() {
+            annotations[names::ROLE] = role::BOTH.into();
+        }
+    }
     Ok(manifests)
 }
 

@@ -56,6 +56,12 @@ pub const DATA: &str = "verbund.de/data";
 /// Annotation on an object in a manifest, and label of its pods: whether it exists only at the active copy, or also at the
 /// standby. `role::Role` lists the values.
 pub const ROLE: &str = "verbund.de/role";
+/// Annotation of a database's `Cluster`: the lineage of its rows, as in the workload's `Replication`.
+pub const LINEAGE: &str = "verbund.de/lineage";
+/// Annotation of everything that a database's `Cluster` owns: the epoch of the workload's last activation.
+pub const ACTIVATION: &str = "verbund.de/activation";
+/// Annotation of a database's `Cluster` during a planned move. It keeps changing, so that the operator checks the `Cluster`.
+pub const NUDGE: &str = "verbund.de/nudge";
 /// The annotations with [`PREFIX`] that a manifest may have.
 pub const IN_MANIFESTS: [&str; 8] = [TAKE_OVER, SIMULATE, PRUNE, REPLACE, IGNORE, CLUSTERS, DATA, ROLE];
 /// Prefix of the namespace labels that configure Pod Security.

@@ -1,6 +1,7 @@
 //! Decides which actions a workload needs, from its desired state, its observed state and the lease.
 
 mod activate;
+mod database;
 mod fence;
 mod own_objects;
 
@@ -19,7 +20,7 @@ use crate::render::{Context, render};
 use crate::{base, pods, secret};
 
 pub(crate) use activate::conflict;
-pub use fence::{SETTLE, is_quiet};
+pub use fence::{SETTLE, has_stopped, is_quiet};
 pub(crate) use own_objects::OwnObjects;
 
 /// The right to run an exclusive copy, which follows from the lease.
@@ -38,7 +39,7 @@ pub enum Right {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Given {
     pub right: Right,
-    /// For how many milliseconds [`is_quiet`] has been true for this workload without interruption.
+    /// For how many milliseconds [`has_stopped`] has been true for this workload without interruption.
     pub quiet: u64,
     /// The lowest epoch that may still be activated, as far as this run of the agent knows. That is the greatest of three: the
     /// last epoch that it activated, the one after its last receipt, and the one before which guards have stopped everything. The
@@ -188,6 +189,9 @@ impl Work<'_> {
     }
 
     fn standby(&mut self, copy: &DesiredCopy, facts: Option<&Facts>, observed: &ObservedCopy, context: &Context<'_>) {
+        if facts.is_some_and(|facts| self.retire_database(copy, facts, observed, context)) {
+            return;
+        }
         // Only replicas run at a standby. All pods of an earlier active copy are stopped first.
         if let Some(facts) = facts
             && !fence::stands_by(facts, observed)
@@ -220,12 +224,19 @@ impl Work<'_> {
             return;
         };
         self.fence(facts, Some((copy, context)), observed, &Why::Stopping);
-        let quiet = !copy.is_exclusive() || given.quiet >= SETTLE;
-        if !is_quiet(observed) || !quiet {
+        if !has_stopped(observed, context.database) {
+            return;
+        }
+        // The database stops last, so that the other pods can finish their writes.
+        let running = fence::spared(facts, context.database);
+        if running.is_some_and(|database| !self.hand_over(copy, database, observed, context)) {
+            return;
+        }
+        if copy.is_exclusive() && given.quiet < SETTLE {
             return;
         }
         if facts.stopped < copy.epoch {
-            let facts = Facts { stopped: copy.epoch, fenced: true, standby: false, ..facts.clone() };
+            let facts = Facts { stopped: copy.epoch, fenced: true, standby: running.is_some(), ..facts.clone() };
             let object = std::sync::Arc::new(base::namespace(&facts));
             self.push(Act::MarkStopped { object }, Why::Stopping);
         } else {

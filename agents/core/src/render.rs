@@ -11,6 +11,7 @@ use crate::images::Images;
 use crate::manifest::{self, Cluster, Manifest, Unfit};
 use crate::mirror::{Mirror, References};
 use crate::object::{Object, ObjectKey, Origin, owner};
+use crate::postgres::{self, Database};
 use crate::role::{self, Role};
 use crate::settings::Settings;
 use crate::{base, guard, names, pods, secret};
@@ -24,6 +25,8 @@ pub struct Context<'a> {
     pub images: Option<&'a Images>,
     /// References to copied images, or `None` if the site has no registry for them.
     pub mirror: Option<&'a Mirror>,
+    /// The copy's database. With `None`, its `Cluster` stays as in the manifest.
+    pub database: Option<&'a Database<'a>>,
 }
 
 /// An object of the desired state, as it is applied.
@@ -34,7 +37,7 @@ pub struct DesiredObject {
     pub take_over: bool,
     /// The key of the custom resource definition (CRD) of its kind, if the manifests contain it.
     pub defined_by: Option<ObjectKey>,
-    /// The reason if it cannot be applied yet, because the start command or the copy of an image is missing.
+    /// The reason if it cannot be applied yet, for example because the copy of an image is missing.
     pub lacks: Option<String>,
     /// The same object without references to copied images, or `None` if it has none.
     pub original: Option<Box<Self>>,
@@ -68,7 +71,7 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredOb
     let mut objects: Vec<DesiredObject> = objects.collect();
     let workload = copy.workload.as_str();
     let secrets = copy.secrets.iter().filter_map(|secret| secret.object(workload));
-    objects = secrets.map(DesiredObject::of).chain(objects).collect();
+    objects = secrets.chain(postgres::companions(copy)).map(DesiredObject::of).chain(objects).collect();
     if !standby {
         objects.insert(0, DesiredObject::of(base::epoch_config(copy, context.cluster.name.as_str())));
     }
@@ -102,6 +105,11 @@ fn object(
     let template = pods::template_mut(&key.kind, &mut body).filter(|_| copy.fence() == Some(FenceLevel::Guard));
     let lacks = template.and_then(|template| context.images.unwrap_or(&Images::default()).complete(template).err());
     let lacks = lacks.or_else(|| references.and_then(|references| references.write(&key.kind, &mut body).err()));
+    let database = context.database.filter(|database| database.data().is_cluster(&body));
+    let lacks = lacks.or_else(|| database?.lacks().map(str::to_owned));
+    if let Some(database) = database {
+        database.complete(&mut body);
+    }
     if key.namespace.is_some() {
         body["metadata"]["namespace"] = copy.workload.as_str().into();
     }

@@ -9,11 +9,13 @@ use kube::Client;
 use kube::api::PropagationPolicy;
 use serde_json::Value;
 use tokio::task::JoinSet;
+use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
     ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers, NamespaceState,
     Object, ObjectKey, Observed, ObservedCopy, ObservedObject, ObservedPod, TryOutcome, base, names,
 };
 use verbund_model::WorkloadName;
+use verbund_model::resource::Data;
 
 use crate::api::{As, Server};
 use crate::connect::with_warnings;
@@ -22,7 +24,7 @@ use crate::images::{Configurations, Copies, Images};
 use crate::objects::{Objects, ObservedObjects, owned_by};
 use crate::registry::{Registries, SiteRegistry};
 use crate::watches::{self, Watched};
-use crate::{events, logs, measure, pods, stop};
+use crate::{database, events, logs, measure, pods, stop};
 
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -242,6 +244,10 @@ impl Driver for KubeDriver {
             Err(error) if error.lacks_right() => Ok(Vec::new()),
             listed => listed,
         }
+    }
+
+    async fn database(&self, workload: &WorkloadName, data: &Data) -> Result<DatabaseReading, KubeError> {
+        database::read(&self.objects.server, workload, data).await
     }
 
     async fn logs(&self, query: &LogQuery) -> Result<Vec<LogLine>, KubeError> {

@@ -26,6 +26,7 @@ mod applied;
 mod binding;
 mod changes;
 mod connect;
+mod database;
 mod driver;
 mod election;
 mod error;

@@ -97,7 +97,7 @@ impl<D: AgentService> Agent for Agents<D> {
 
     async fn watch(&self, request: Request<WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
-        let have = request.into_inner().have;
+        let WatchRequest { have, databases } = request.into_inner();
         if have.len() > MAX_HAVE {
             return Err(Status::invalid_argument(format!("too many workloads; at most {MAX_HAVE} are allowed")));
         }
@@ -108,7 +108,7 @@ impl<D: AgentService> Agent for Agents<D> {
         let (sender, receiver) = mpsc::channel(64);
         let service = self.service.clone();
         tokio::spawn(async move {
-            if let Err(error) = push(&*service, &cluster, have, &sender).await {
+            if let Err(error) = push(&*service, &cluster, have, databases, &sender).await {
                 let _gone = sender.send(Err(error)).await;
             }
         });
@@ -185,12 +185,18 @@ async fn push<D: AgentService>(
     service: &D,
     cluster: &ClusterName,
     have: BTreeSet<WorkloadName>,
+    reads_databases: bool,
     sender: &mpsc::Sender<Result<WatchMessage, Status>>,
 ) -> Result<(), Status> {
     let mut sent = Sent::default();
     let mut known = have;
     let mut desired = service.read(cluster, &known).await.map_err(status)?;
     loop {
+        for copy in desired.workloads.values_mut().filter(|_| !reads_databases) {
+            if let Some(readable) = copy.without_database() {
+                *copy = Arc::new(readable);
+            }
+        }
         for message in sent.difference(&desired).map_err(internal)? {
             if sender.send(Ok(message)).await.is_err() {
                 return Ok(());

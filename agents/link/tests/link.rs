@@ -91,6 +91,7 @@ fn copy(name: &str, epoch: u64) -> Arc<DesiredCopy> {
         manifests: Arc::new([]),
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        database: None,
         amounts: Amounts::default(),
     })
 }

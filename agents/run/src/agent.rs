@@ -16,7 +16,7 @@ use crate::reporting::{self, Outbox};
 use crate::state::Shared;
 use crate::uplink::Uplink;
 use crate::watching::{self, AgentError};
-use crate::{leasing, starting};
+use crate::{databases, leasing, starting};
 
 /// The dependencies of an agent.
 pub struct Parts<D, U> {
@@ -84,6 +84,7 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
         let registered = async move {
             starting::register(&shared, &mut author).await;
             tokio::select! {
+                () = databases::sample(shared.clone(), driver.clone(), outbox.clone()) => Ok(()),
                 ended = watching::watch(shared.clone(), driver, uplink.clone()) => ended,
                 () = leasing::renew(shared.clone(), uplink) => Ok(()),
                 () = reporting::report(shared.clone(), outbox, author) => Ok(()),

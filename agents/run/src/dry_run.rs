@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use futures::StreamExt as _;
 use verbund_agent_core::dry_run::{ToTry, closed_namespace, objects};
+use verbund_agent_core::postgres::{Database, Seen};
 use verbund_agent_core::{
     Cluster, Context, Desired, Driver, MirrorAnswers, MirrorNeeds, NamespaceState, Object, ServerDryRun, TriedObject,
     TryOutcome, base, keys,
@@ -46,12 +47,14 @@ async fn tried<D: Driver>(driver: &D, shared: &Arc<Shared>, asked: &ServerDryRun
         settings: &shared.config.settings,
         images: None,
         mirror: None,
+        database: None,
     };
     let observed = driver.observe(&[(name.clone(), keys(&copy, &context))].into()).await;
     let observed = observed.map_err(|error| error.to_string())?;
     let observed = observed.get(name).ok_or("the cluster did not report which objects exist")?;
     let mirror = MirrorNeeds::of(&copy, observed, context.cluster, false).answered(&MirrorAnswers::new());
-    let context = Context { mirror: Some(&mirror), ..context };
+    let database = Database::of(&copy, observed, &shared.config.cluster, Seen::default());
+    let context = Context { mirror: Some(&mirror), database: database.as_ref(), ..context };
     let wanted = objects(&copy, observed, &context).map_err(|unfit| unfit.to_string())?;
     match &observed.namespace {
         NamespaceState::Ours(_) => return each(driver, name, wanted).await,

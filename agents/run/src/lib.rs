@@ -25,6 +25,7 @@ mod blocking;
 mod clock;
 mod config;
 mod connection;
+mod databases;
 mod dry_run;
 mod enrolment;
 mod guards;

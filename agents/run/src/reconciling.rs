@@ -9,7 +9,8 @@ use futures::future::{AbortHandle, abortable};
 use futures::stream::FuturesUnordered;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
-use verbund_agent_core::reconcile::is_quiet;
+use verbund_agent_core::postgres::Database;
+use verbund_agent_core::reconcile::has_stopped;
 use verbund_agent_core::{
     Act, Action, Cluster, Context, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds, Images, Mirror, MirrorNeeds,
     NamespaceState, Object, ObjectKey, ObservedCopy, Right, Why, keys, names, pods, reconcile,
@@ -208,6 +209,7 @@ impl<D: Driver> Reconciler<D> {
             settings: &config.settings,
             images: None,
             mirror: None,
+            database: None,
         }
     }
 
@@ -227,13 +229,21 @@ impl<D: Driver> Reconciler<D> {
             self.pauses.forget(name);
         }
         let right = self.shared.right();
-        let given = Given { right, quiet: self.quiet_for(name, observed), floor: target.floor };
+        let here = &self.shared.config.cluster;
+        let database =
+            target.copy.as_deref().and_then(|copy| Database::of(copy, observed, here, self.shared.seen_database(copy)));
+        let quiet = self.quiet_for(name, has_stopped(observed, database.as_ref()));
+        let given = Given { right, quiet, floor: target.floor };
         let nothing = verbund_agent_core::Desired::nothing(self.shared.config.cluster.clone());
         let context = self.context(target.desired.as_deref().unwrap_or(&nothing), target);
         let images = target.copy.as_deref().map(|copy| self.images(copy, observed, context.cluster));
         let (images, mirror) = images.unwrap_or_default();
-        let context = Context { images: Some(&images), mirror: Some(&mirror), ..context };
+        let context = Context { images: Some(&images), mirror: Some(&mirror), database: database.as_ref(), ..context };
         let actions = reconcile(name, target.copy.as_deref(), observed, given, &context);
+        // The owner's request to delete a database holds only for the one that exists now.
+        if database.as_ref().is_some_and(Database::is_absent) {
+            self.shared.forget_release(name);
+        }
         let exclusive = target.copy.as_ref().is_some_and(|copy| copy.is_exclusive());
         let waits = target.copy.as_ref().is_some_and(|copy| copy.role == DesiredRole::Stopping);
         let mut rests = !waits && right != Right::Starting;
@@ -281,8 +291,7 @@ impl<D: Driver> Reconciler<D> {
     ///
     /// Pods must be stopped even if an earlier step fails or hangs, for example in an admission webhook.
     async fn fence(&self, steps: &[Action], target: &ReconcileTarget) -> bool {
-        let (ending, closing): (Vec<&Action>, Vec<&Action>) =
-            steps.iter().partition(|step| matches!(step.act, Act::DeletePods { .. }));
+        let (ending, closing): (Vec<&Action>, Vec<&Action>) = steps.iter().partition(|step| step.act.stops_pods());
         let mut closed = std::pin::pin!(self.each(&closing, target));
         loop {
             let closed = tokio::time::timeout(HEAD_START, &mut closed).await;
@@ -316,11 +325,11 @@ impl<D: Driver> Reconciler<D> {
         self.outbox.trouble(name, target.copy.as_deref(), &reason);
     }
 
-    fn quiet_for(&self, name: &WorkloadName, observed: &ObservedCopy) -> u64 {
+    fn quiet_for(&self, name: &WorkloadName, has_stopped: bool) -> u64 {
         let now = self.shared.clock.tick();
         // A panic while the lock is held leaves the map consistent.
         let mut quiet = self.quiet.lock().unwrap_or_else(PoisonError::into_inner);
-        if is_quiet(observed) {
+        if has_stopped {
             now.saturating_sub(*quiet.entry(name.clone()).or_insert(now))
         } else {
             quiet.remove(name);
@@ -330,7 +339,7 @@ impl<D: Driver> Reconciler<D> {
 
     async fn carry_out(&self, action: &Action, target: &ReconcileTarget) -> Result<Done, String> {
         let Action { workload, act, why } = action;
-        if !matches!(act, Act::Report { .. } | Act::SignReceipt { .. }) {
+        if !matches!(act, Act::Report { .. } | Act::ReportDatabase { .. } | Act::SignReceipt { .. }) {
             tracing::debug!(%workload, act = act_name(act), ?why, "acting in the cluster");
         }
         let failed = |error: D::Error| error.to_string();
@@ -346,12 +355,15 @@ impl<D: Driver> Reconciler<D> {
             Act::Apply { object } => return self.apply(workload, object, why, target).await,
             Act::MarkStopped { object } => self.driver.apply(workload, object).await.map_err(failed)?,
             Act::Prune { objects } => {
+                if *why == Why::CannotFollow {
+                    tracing::warn!(%workload, "the standby's database cannot follow the primary; deleting it to copy it again");
+                }
                 for key in objects {
                     self.driver.delete(workload, key).await.map_err(failed)?;
                 }
             }
             Act::DeletePods { grace } => self.driver.delete_pods(workload, *grace).await.map_err(failed)?,
-            Act::RestartPods { pods, grace } => {
+            Act::StopPods { pods, grace } | Act::RestartPods { pods, grace } => {
                 self.driver.restart_pods(workload, pods, *grace).await.map_err(failed)?;
             }
             Act::SignReceipt { epoch } => {
@@ -360,6 +372,10 @@ impl<D: Driver> Reconciler<D> {
             }
             Act::Report { epoch, phase } => {
                 self.outbox.phase(workload, *epoch, phase.clone());
+                return Ok(Done::Unchanged);
+            }
+            Act::ReportDatabase { report } => {
+                self.outbox.database(workload, report.clone());
                 return Ok(Done::Unchanged);
             }
         }
@@ -468,10 +484,10 @@ const fn act_name(act: &Act) -> &'static str {
         Act::Prune { .. } => "prune",
         Act::SetQuotaZero { .. } => "set quota to zero",
         Act::CutTraffic { .. } => "cut traffic",
-        Act::DeletePods { .. } => "delete pods",
+        Act::DeletePods { .. } | Act::StopPods { .. } => "delete pods",
         Act::RestartPods { .. } => "restart pods",
         Act::MarkStopped { .. } => "mark stopped",
         Act::SignReceipt { .. } => "sign receipt",
-        Act::Report { .. } => "report",
+        Act::Report { .. } | Act::ReportDatabase { .. } => "report",
     }
 }

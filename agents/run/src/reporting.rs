@@ -1,12 +1,13 @@
 //! Reports changes to the federation, signed with the agent's key.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::time::Instant;
 use verbund_agent_core::{DesiredCopy, DesiredRole, Driver};
-use verbund_model::resource::{CopyPhase, CopyReport, Observation};
+use verbund_model::resource::{CopyPhase, CopyReport, DatabaseReport, Observation};
 use verbund_model::{Command, Outcome, WorkloadName};
 use verbund_tls::Repeats;
 
@@ -18,6 +19,8 @@ use crate::uplink::Uplink;
 const MAX_COPIES: usize = 64;
 /// Delay before a report, so that changes that happen together are reported together.
 const BATCH_DELAY: Duration = Duration::from_millis(50);
+/// Time after which an equal report about a database is submitted again, if the state still lacks it.
+const REPEAT_DELAY: Duration = Duration::from_secs(5);
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 const MEASURE_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -34,6 +37,8 @@ struct Inner {
     receipts: BTreeMap<WorkloadName, u64>,
     signed: BTreeMap<WorkloadName, u64>,
     observation: Option<Observation>,
+    /// The last report of each variant about each database, and when it was submitted.
+    databases: Vec<(WorkloadName, DatabaseReport, Option<Instant>)>,
 }
 
 impl Outbox {
@@ -82,6 +87,19 @@ impl Outbox {
         }
     }
 
+    /// Queues a report about a database, unless it was just submitted. It replaces an earlier report of the same variant.
+    pub(crate) fn database(&self, workload: &WorkloadName, report: DatabaseReport) {
+        let mut inner = self.inner();
+        inner.databases.retain(|(name, other, submitted)| {
+            let is_replaced = name == workload && discriminant(other) == discriminant(&report) && *other != report;
+            !is_replaced && submitted.is_none_or(|submitted| submitted.elapsed() < REPEAT_DELAY)
+        });
+        if !inner.databases.iter().any(|(name, other, _)| name == workload && *other == report) {
+            inner.databases.push((workload.clone(), report, None));
+            self.shared.news.notify_one();
+        }
+    }
+
     pub(crate) fn has_receipt(&self, workload: &WorkloadName, epoch: u64) -> bool {
         let inner = self.inner();
         let covers = |known: Option<&u64>| known.is_some_and(|known| *known >= epoch);
@@ -100,11 +118,14 @@ impl Outbox {
         self.shared.news.notify_one();
     }
 
-    /// Returns the next report. Receipts come first, because others wait for them.
+    /// Returns the next report. Receipts and databases come first, because others wait for them.
     fn next(&self) -> Option<Report> {
         let inner = self.inner();
         if let Some((workload, epoch)) = inner.receipts.iter().next() {
             return Some(Report::Receipt(workload.clone(), *epoch));
+        }
+        if let Some((workload, report, _)) = inner.databases.iter().find(|(_, _, submitted)| submitted.is_none()) {
+            return Some(Report::Database(workload.clone(), report.clone()));
         }
         if !inner.phases.is_empty() {
             let phases = inner.phases.iter().take(MAX_COPIES);
@@ -131,6 +152,10 @@ impl Outbox {
                     inner.reported.insert(workload, phase);
                 }
             }
+            Report::Database(workload, report) => {
+                let same = inner.databases.iter_mut().filter(|(name, other, _)| *name == workload && *other == report);
+                same.for_each(|(_, _, submitted)| *submitted = Some(Instant::now()));
+            }
             Report::Observation(observation) => {
                 if inner.observation.as_ref() == Some(&observation) {
                     inner.observation = None;
@@ -143,7 +168,7 @@ impl Outbox {
     fn refused(&self, report: Report) {
         let names: Vec<WorkloadName> = match &report {
             Report::Phases(phases) => phases.iter().map(|(name, _)| name.clone()).collect(),
-            Report::Receipt(..) | Report::Observation(_) => Vec::new(),
+            Report::Receipt(..) | Report::Database(..) | Report::Observation(_) => Vec::new(),
         };
         let receipt = match &report {
             Report::Receipt(workload, _) => Some(workload.clone()),
@@ -165,6 +190,7 @@ impl Outbox {
 enum Report {
     Receipt(WorkloadName, u64),
     Phases(Vec<(WorkloadName, (u64, CopyPhase))>),
+    Database(WorkloadName, DatabaseReport),
     Observation(Observation),
 }
 
@@ -177,6 +203,7 @@ impl Report {
                 let report = |(workload, (epoch, phase))| CopyReport { workload, epoch, phase };
                 Command::ReportCopies { cluster, copies: phases.into_iter().map(report).collect() }
             }
+            Self::Database(workload, report) => Command::ReportDatabase { cluster, workload, report },
             Self::Observation(observation) => Command::Observe { cluster, observation },
         }
     }

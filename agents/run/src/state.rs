@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
+use verbund_agent_core::postgres::Seen;
 use verbund_agent_core::{Desired, DesiredCopy, DesiredRole, Right, Scopes};
 use verbund_agent_link::{RenewalMessage, Update};
 use verbund_lease::{
@@ -65,6 +66,10 @@ struct Inner {
     floors: BTreeMap<WorkloadName, u64>,
     /// Workloads whose owner requested to remove everything that a copy left here when it moved away.
     cleared: BTreeSet<WorkloadName>,
+    /// The last look at each database, with the role and epoch that its copy had.
+    databases: BTreeMap<WorkloadName, ((DesiredRole, u64), Seen)>,
+    /// Standbys whose owner requested to delete their database, each with the lineage at that time.
+    released: BTreeMap<WorkloadName, u64>,
     /// Workloads whose namespace exists only for a dry run. The agent does not act on them until it ends.
     set_aside: BTreeSet<WorkloadName>,
     /// True if the lease was held at the last check. A change affects every exclusive workload.
@@ -104,6 +109,8 @@ impl Shared {
             dirty: BTreeSet::new(),
             floors: BTreeMap::new(),
             cleared: BTreeSet::new(),
+            databases: BTreeMap::new(),
+            released: BTreeMap::new(),
             set_aside: BTreeSet::new(),
             held: false,
         };
@@ -145,6 +152,12 @@ impl Shared {
         inner.floors.retain(|name, _| update.desired.workloads.contains_key(name));
         // The objects that a copy leaves here are kept again at its next move, unless the owner repeats the request.
         inner.cleared.retain(|name| update.desired.workloads.get(name).is_some_and(|copy| is_gone(copy)));
+        let has_database =
+            |name: &WorkloadName| update.desired.workloads.get(name).is_some_and(|copy| copy.database.is_some());
+        inner.databases.retain(|name, _| has_database(name));
+        inner
+            .released
+            .retain(|name, _| update.desired.workloads.get(name).is_some_and(|copy| detached(copy).is_some()));
         inner.desired = Some(Arc::new(update.desired));
         drop(inner);
         self.work.notify_one();
@@ -272,11 +285,41 @@ impl Shared {
         }
     }
 
-    /// Removes all objects of a workload whose copy has moved away. Fails if a copy is wanted here, or before the first desired
-    /// state.
+    /// Returns what is known about the database of a copy.
+    pub(crate) fn seen_database(&self, copy: &DesiredCopy) -> Seen {
+        let (now, inner) = (self.clock.tick(), self.inner());
+        let seen = inner.databases.get(&copy.workload).filter(|(of, _)| *of == (copy.role, copy.epoch));
+        let released = inner.released.get(&copy.workload).copied();
+        Seen { now, released, ..seen.map(|(_, seen)| seen.clone()).unwrap_or_default() }
+    }
+
+    /// Stores a look at a database. Marks the workload for a check if a decision may depend on the change.
+    pub(crate) fn see_database(&self, copy: &DesiredCopy, seen: Seen) {
+        let decisive = |seen: &Seen| (seen.sample.map(|sample| sample.writable), seen.claims, seen.hopeless);
+        let promotes =
+            copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref()).is_some_and(|log| !log.serving);
+        let changed = decisive(&self.seen_database(copy)) != decisive(&seen);
+        self.inner().databases.insert(copy.workload.clone(), ((copy.role, copy.epoch), seen));
+        if changed || (promotes && copy.role == DesiredRole::Active) {
+            self.mark_all([copy.workload.clone()]);
+        }
+    }
+
+    pub(crate) fn forget_release(&self, workload: &WorkloadName) {
+        self.inner().released.remove(workload);
+    }
+
+    /// Removes all objects of a workload whose copy has moved away, or the database of a standby that does not follow the
+    /// primary. Fails if another copy is wanted here, or before the first desired state.
     pub(crate) fn clear(&self, workload: &WorkloadName) -> Result<(), String> {
         let mut inner = self.inner();
         let copy = inner.desired.as_ref().map(|desired| desired.workloads.get(workload));
+        if let Some(lineage) = copy.flatten().and_then(|copy| detached(copy)) {
+            inner.released.insert(workload.clone(), lineage);
+            drop(inner);
+            self.mark_all([workload.clone()]);
+            return Ok(());
+        }
         match copy {
             None => return Err("this agent has not read the desired state yet; try again in a moment".to_owned()),
             Some(Some(copy)) if !is_gone(copy) => {
@@ -349,6 +392,12 @@ impl Inner {
 
 const fn is_gone(copy: &DesiredCopy) -> bool {
     matches!(copy.role, DesiredRole::Gone { .. })
+}
+
+/// Returns the lineage of the primary, if the copy is a standby whose database does not follow it.
+fn detached(copy: &DesiredCopy) -> Option<u64> {
+    let log = copy.database.as_ref()?.replication.as_ref()?;
+    (copy.role == DesiredRole::Standby && log.follower().is_none()).then_some(log.lineage)
 }
 
 /// Returns the part of a desired state that concerns the lease.

@@ -39,7 +39,7 @@ impl Volumes {
             let workload = &held.value;
             let stay = match before.get(&workload.name) {
                 Some((version, stay)) if *version == held.version => *stay,
-                _ => !claims::undeclared(&workload.spec.manifests).is_empty(),
+                _ => !claims::staying(&workload.spec).is_empty(),
             };
             known.insert(workload.name.clone(), (held.version, stay));
             if stay {

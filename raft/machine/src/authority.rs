@@ -3,9 +3,9 @@
 //! | author | may |
 //! |---|---|
 //! | m coordinators | propose and approve: admissions; handovers of an excluded organisation's workloads; policies, timings, the crypto profile, formats and directives; replacing a voter by hand; the set of coordinators; an organisation's new administrator; a site's next trust anchor |
-//! | one coordinator | invite, revoke an invitation, refuse a request for admission; prove that its own key is in use; declare other coordinators' keys lost; create an organisation with its first administrator, set its roles, suspend and resume members; set its own name; delete catalogue entries; give one of two approvals of an exception, end an exception; accept and reject evidence; manage tasks; `ConfirmFence` at clusters of an excluded site; delete workloads of an excluded organisation |
+//! | one coordinator | invite, revoke an invitation, refuse a request for admission; prove that its own key is in use; declare other coordinators' keys lost; create an organisation with its first administrator, set its roles, suspend and resume members; set its own name; delete catalogue entries; give one of two approvals of an exception, end an exception; accept and reject evidence; manage tasks and DNS zones; `ConfirmFence` at clusters of an excluded site; delete workloads of an excluded organisation |
 //! | organisation's administrator | its name and contact, users, keys, role bindings, sub-organisations with their roles, windows and freezes; reporting its tasks as done; leaving |
-//! | Plattformbetreiber | its own sites: facts, windows and freezes, issuing CAs, sealing key, nodes, clusters, evidence, findings, licence vetoes, `ConfirmFence` at its clusters; sealing delegated secrets to further sites; withdrawing a site's signature for an appointment; declaring coordinators' keys lost |
+//! | Plattformbetreiber | its own sites: facts, windows and freezes, issuing CAs, sealing key, nodes, clusters and their addresses, evidence, findings, licence vetoes, `ConfirmFence` at its clusters; sealing delegated secrets to further sites; withdrawing a site's signature for an appointment; declaring coordinators' keys lost |
 //! | Softwarebetreiber | its own workloads: apply, delete, secrets, failover, relocate, failback, drill, changes, incidents, requesting exceptions; taking over workloads that are handed to its organisation |
 //! | Cloud-Service-Anbieter | its own offerings |
 //! | Cloud-Service-Kunde | its own consents; reporting incidents of workloads that hold its data |
@@ -199,6 +199,7 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         C::RegisterStart { cluster }
         | C::Observe { cluster, .. }
         | C::ReportCopies { cluster, .. }
+        | C::ReportDatabase { cluster, .. }
         | C::Receipt { cluster, .. } => Needed::Agent(cluster),
     }
 }
@@ -216,7 +217,7 @@ fn is_orphaned(state: &State, workload: &WorkloadName) -> bool {
     state.workload(workload).is_some_and(|found| state.is_excluded_organisation(&found.value.organisation))
 }
 
-fn cluster_of<'a>(state: &'a State, cluster: &ClusterName) -> Scope<'a> {
+pub(crate) fn cluster_of<'a>(state: &'a State, cluster: &ClusterName) -> Scope<'a> {
     state.cluster(cluster).map_or(Scope::Nothing, |cluster| site_of(state, &cluster.value.site))
 }
 

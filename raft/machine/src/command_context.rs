@@ -59,6 +59,7 @@ impl CommandContext<'_> {
         precondition::check(self.state, statement.precondition, &statement.command)?;
         let accepted = self.run(&statement.command)?;
         self.note_life();
+        self.settle_replications();
         self.settle_incidents();
         Ok(accepted)
     }
@@ -166,6 +167,7 @@ impl CommandContext<'_> {
             C::Replan { workload } => self.replan(workload),
             C::ReportCrypto { groups, suites } => self.report_crypto(groups, suites),
             C::ReportCopies { cluster, copies } => self.report_copies(cluster, copies),
+            C::ReportDatabase { cluster, workload, report } => self.report_database(cluster, workload, report),
             C::ProveCoordinator {} => Ok(self.prove_coordinator()),
             C::RetireCoordinator { key } => self.retire_coordinator(key),
             C::AppointCoordinators { coordinators, signatures } => self.appoint_coordinators(coordinators, signatures),

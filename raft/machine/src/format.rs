@@ -21,7 +21,7 @@ use crate::state::State;
 /// | 3 | coordinators sign directives in the log; approvals of proposals can be withdrawn; workloads of excluded organisations are handed over; organisations change name, contact and roles; coordinators' keys are declared lost |
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
-/// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format |
+/// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters |
 pub const FORMAT: u32 = 6;
 /// From this format on, one approval switches on any later format, including all between.
 pub(crate) const FORMATS_CAN_BE_SKIPPED: u32 = 6;
@@ -62,16 +62,18 @@ pub const fn format_of(command: &Command) -> u32 {
         Command::Delete { kind, .. } => written_from(*kind),
         Command::ReviewEvidence { .. } | Command::EndException { .. } => 4,
         Command::OpenIncident { .. } => 5,
-        Command::Propose { action: Action::AppointAdministrator { .. } } => 6,
+        Command::Propose { action: Action::AppointAdministrator { .. } } | Command::ReportDatabase { .. } => 6,
+        Command::ApplyWorkload { spec, .. } if spec.has_data_or_names() => 6,
         _ => 1,
     }
 }
 
 /// Returns the format from which on people write resources of a kind as a whole. For kinds that they never write,
-/// returns the format that introduced the command.
+/// returns the format that introduced the command, or the kind if that came later.
 const fn written_from(kind: Kind) -> u32 {
     match kind.written_from() {
         Some(format) => format,
+        None if matches!(kind, Kind::Replication) => 6,
         None => 4,
     }
 }

@@ -4,11 +4,11 @@
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
     Evidence, EvidenceSubject, Exception, Incident, KeyOwner, LicenceVeto, Millis, Organisation, Placement,
-    RegisteredKey, RoleBinding, UserRole, Verdict,
+    RegisteredKey, RoleBinding, UserRole, Verdict, Workload,
 };
 use verbund_model::{
-    ClusterName, EvidenceName, ExceptionName, FindingName, KeyId, OrgName, SecretName, SiteName, TicketName, UserId,
-    WorkloadName,
+    ClusterName, EvidenceName, ExceptionName, FindingName, HostName, KeyId, OrgName, SecretName, SiteName, TicketName,
+    UserId, WorkloadName,
 };
 use verbund_planner::Inventory;
 
@@ -39,6 +39,10 @@ pub(crate) struct Index {
     pub(crate) veto_counts: OrdMap<SiteName, u64>,
     pub(crate) secrets: Sets<WorkloadName, SecretName>,
     pub(crate) findings: Sets<SiteName, FindingName>,
+    /// The workload of each DNS name.
+    pub(crate) hosts: OrdMap<HostName, WorkloadName>,
+    /// The names of workloads below each name.
+    pub(crate) hosts_below: Sets<HostName, HostName>,
     /// Verdicts with workloads that are still to be planned.
     pub(crate) pending: OrdSet<u64>,
 }
@@ -104,7 +108,7 @@ impl Index {
             Object::RoleBinding(held) => self.role_binding(&held.value, present),
             Object::Key(held) => self.key(&held.value, present),
             Object::Cluster(held) => self.clusters.set(&held.value.site, held.value.name.clone(), present),
-            Object::Workload(held) => self.count(&held.value.organisation, present, |counts| &mut counts.workloads),
+            Object::Workload(held) => self.workload(&held.value, present),
             Object::Placement(held) => self.placement(&held.value, present),
             Object::Evidence(held) => self.evidence(&held.value, present),
             Object::Verdict(held) => self.verdict(&held.value, present),
@@ -147,6 +151,18 @@ impl Index {
             if keys.is_empty() {
                 self.live_keys.remove(&owner);
             }
+        }
+    }
+
+    fn workload(&mut self, workload: &Workload, present: bool) {
+        self.count(&workload.organisation, present, |counts| &mut counts.workloads);
+        for host in workload.spec.names.iter().map(|name| &name.host) {
+            if present {
+                self.hosts.insert(host.clone(), workload.name.clone());
+            } else {
+                self.hosts.remove(host);
+            }
+            host.with_parents().skip(1).for_each(|parent| self.hosts_below.set(&parent, host.clone(), present));
         }
     }
 
@@ -226,6 +242,7 @@ fn add_to_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Cluster(held) => inventory.put_cluster(&held.value),
         Object::Workload(held) => inventory.put_workload(&held.value),
         Object::Placement(held) => inventory.put_placement(&held.value),
+        Object::Replication(held) => inventory.put_replication(&held.value),
         Object::Evidence(held) => inventory.put_evidence(&held.value),
         Object::EvidenceReview(held) if held.value.accepted => inventory.remove_rejection(&held.value.evidence),
         Object::EvidenceReview(held) => inventory.put_rejection(&held.value.evidence, held.changed),
@@ -249,6 +266,7 @@ fn remove_from_inventory(inventory: &mut Inventory, object: &Object) {
         Object::Cluster(held) => inventory.remove_cluster(&held.value.name),
         Object::Workload(held) => inventory.remove_workload(&held.value.name),
         Object::Placement(held) => inventory.remove_placement(&held.value.workload),
+        Object::Replication(held) => inventory.remove_replication(&held.value.workload),
         Object::Evidence(held) => inventory.remove_evidence(&held.value.name),
         Object::EvidenceReview(held) => inventory.remove_rejection(&held.value.evidence),
         Object::Exception(held) => inventory.remove_exception(&held.value.name),

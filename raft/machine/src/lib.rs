@@ -29,6 +29,7 @@ pub mod impact;
 mod index;
 pub mod limits;
 pub mod log;
+mod names;
 pub mod object;
 pub mod plans;
 mod precondition;

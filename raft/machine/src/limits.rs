@@ -17,7 +17,7 @@ pub const MAX_DOCUMENT: u64 = 64 * 1024;
 pub const MAX_DISPLAY_NAME: u64 = 200;
 /// Nodes that a change of the crypto profile leaves behind.
 pub const MAX_LEFT_BEHIND: u64 = 256;
-/// Addresses of a node.
+/// Addresses of a node, of a name server, or of a cluster in one network.
 pub const MAX_ADDRESSES: u64 = 16;
 /// Trust anchors of a site.
 pub const MAX_ANCHORS: u64 = 4;
@@ -94,6 +94,17 @@ pub const MAX_SUSPENDED: u64 = 256;
 pub const MAX_COORDINATOR_NAMES: u64 = 1_024;
 /// Active copies of a parallel workload.
 pub const MAX_COPIES: u8 = 8;
+/// The longest `data.wait`, in seconds.
+pub const MAX_DATA_WAIT: u32 = 3_600;
+/// DNS names of a workload.
+pub const MAX_NAMES: u64 = 8;
+/// The longest TTL of a workload's name, in seconds.
+pub const MAX_TTL: u32 = 60;
+pub const MAX_ZONES: u64 = 20_000;
+/// Name servers of a zone.
+pub const MAX_NAME_SERVERS: u64 = 13;
+/// Clusters with addresses.
+pub const MAX_CLUSTER_ADDRESSES: u64 = 100_000;
 /// The longest stop budget, in milliseconds.
 pub const MAX_STOP_BUDGET: u32 = 600_000;
 /// The longest duration of an exception.

@@ -49,6 +49,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::AddNode { .. }
         | C::SubmitVerdict { .. }
         | C::ReportCopies { .. }
+        | C::ReportDatabase { .. }
         | C::ReportCrypto { .. }
         | C::ProveCoordinator {}
         | C::RetireCoordinator { .. }

@@ -249,6 +249,7 @@ impl CommandContext<'_> {
         let federation = self.federation().clone();
         self.put(Federation { generation: founding.directive.generation.saturating_add(1), ..federation });
         self.drop_appointments();
+        self.doubt_standbys();
         let single = self.state.single().clone();
         self.state.tables.single.put((), Single { nodes_minted: 1, ..single });
         let nodes = self.state.nodes().filter(|node| node.value.standing == NodeStanding::Active);

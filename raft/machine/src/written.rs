@@ -18,14 +18,14 @@ pub(crate) trait Written: Stored {
     const MAX_COUNT: u64;
 
     /// Returns who may write it. A change also needs the right to write the old content.
-    fn writer(&self) -> Needed<'_>;
+    fn writer<'a>(&'a self, state: &'a State) -> Needed<'a>;
 
     /// Checks the content that replaces `before`.
     fn check(&self, before: Option<&Self>, context: &CommandContext<'_>) -> Result<(), Refusal>;
 
     /// Returns who may delete it.
-    fn deleter(&self) -> Needed<'_> {
-        self.writer()
+    fn deleter<'a>(&'a self, state: &'a State) -> Needed<'a> {
+        self.writer(state)
     }
 
     /// Checks the other conditions for a deletion.
@@ -42,14 +42,14 @@ macro_rules! written {
         /// Returns who may write over the current resource, or create this one.
         pub(crate) fn writer<'a>(state: &'a State, resource: &'a WrittenResource) -> Needed<'a> {
             match resource {
-                $(WrittenResource::$kind(new) => state.find::<$value>(&new.key()).map_or(new, |old| &old.value).writer(),)*
+                $(WrittenResource::$kind(new) => state.find::<$value>(&new.key()).map_or(new, |old| &old.value).writer(state),)*
             }
         }
 
         /// Returns who may delete the resource with this name. Any member may learn that it does not exist.
         pub(crate) fn deleter<'a>(state: &'a State, kind: Kind, name: &str) -> Needed<'a> {
             match kind {
-                $(Kind::$kind => named::<$value>(state, name).map_or(Needed::Member, |found| found.value.deleter()),)*
+                $(Kind::$kind => named::<$value>(state, name).map_or(Needed::Member, |found| found.value.deleter(state)),)*
                 _ => Needed::Member,
             }
         }
@@ -91,7 +91,7 @@ impl CommandContext<'_> {
         }
         // The right to write the old content was checked before. The new content needs it, too, so that nobody writes
         // on behalf of others.
-        authority::may(self.state, value.writer(), &self.author.key, &self.author.owner, self.now)?;
+        authority::may(self.state, value.writer(self.state), &self.author.key, &self.author.owner, self.now)?;
         let old = old.map(|old| old.value);
         value.check(old.as_ref(), self)?;
         if old.is_none() {

@@ -13,9 +13,10 @@ use crate::id::{
 };
 use crate::key::PublicKey;
 use crate::resource::{
-    Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet, CopyReport, Der, Evidence,
-    Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs, Recipient, ReportedFinding,
-    Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, Suite, UserRole, VoterFinding, WorkloadSpec,
+    Action, Address, AdmissionRequest, AuthorityStep, ClusterSpec, Consent, CoordinatorSet, CopyReport, DatabaseReport,
+    Der, Evidence, Group, Land, LeaveStep, LicenceVeto, Maintenance, Millis, Observation, OrgRole, Proofs, Recipient,
+    ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, Suite, UserRole, VoterFinding,
+    WorkloadSpec,
 };
 use crate::view::Kind;
 use crate::written::WrittenResource;
@@ -691,5 +692,14 @@ pub enum Command {
         name: ExceptionName,
         /// Reason, 1 to 1,000 characters.
         reason: String,
+    },
+    /// An agent reports on the database of a workload in its cluster.
+    ReportDatabase {
+        /// Name of the cluster.
+        cluster: ClusterName,
+        /// Name of the workload.
+        workload: WorkloadName,
+        /// The report.
+        report: DatabaseReport,
     },
 }

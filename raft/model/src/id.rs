@@ -1,11 +1,13 @@
 //! Ids and names. Each has exactly one text form, and parsing rejects all others.
 
 mod hash;
+mod host;
 mod key;
 mod name;
 mod node;
 
 pub use hash::{FederationId, Hash, HashError, KeyId};
+pub use host::{HostError, HostName};
 pub use key::ResourceKey;
 pub(crate) use key::key_by_text;
 pub use name::{

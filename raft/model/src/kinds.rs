@@ -242,6 +242,27 @@ macro_rules! kinds {
                 coordinator_names, coordinator_name: $crate::KeyId = |named| named.key;
                 status [] times []
             }
+            /// The replication of a workload's database, named like the workload.
+            Replication: $crate::resource::Replication {
+                "replications", "the replication of workload", 59;
+                replications, replication: $crate::WorkloadName = |replication| replication.workload.clone();
+                status [
+                    "primary", "epoch", "serving", "standby", "state", "round", "began", "lineage", "token", "lossAccepted",
+                    "copies"
+                ] times []
+            }
+            /// A DNS zone in which workloads can have names.
+            Zone: $crate::resource::DnsZone {
+                "zones", "zone", 60;
+                zones, zone: $crate::HostName = |zone| zone.name.clone();
+                status [] times []
+            }
+            /// The IP addresses of a cluster's ingress, named like the cluster.
+            ClusterAddresses: $crate::resource::ClusterAddresses {
+                "cluster-addresses", "the addresses of cluster", 61;
+                cluster_addresses, addresses_of_cluster: $crate::ClusterName = |addresses| addresses.cluster.clone();
+                status [] times []
+            }
         }
     };
 }
@@ -259,6 +280,8 @@ macro_rules! written_kinds {
             Task: $crate::resource::Task, 4, name;
             Suspension: $crate::resource::Suspension, 5, name;
             CoordinatorName: $crate::resource::CoordinatorName, 5, key;
+            Zone: $crate::resource::DnsZone, 6, name;
+            ClusterAddresses: $crate::resource::ClusterAddresses, 6, cluster;
         }
     };
 }

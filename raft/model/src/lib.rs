@@ -23,8 +23,8 @@ mod written;
 pub use command::Command;
 pub use document::Document;
 pub use id::{
-    CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, FindingName, Hash, KeyId, NodeId, OrgName,
-    PolicyName, SecretName, SiteName, SuspensionName, TaskName, TicketName, UserId, WorkloadName,
+    CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, FindingName, Hash, HostName, KeyId, NodeId,
+    OrgName, PolicyName, SecretName, SiteName, SuspensionName, TaskName, TicketName, UserId, WorkloadName,
 };
 pub use key::{Algorithm, PublicKey};
 pub use outcome::{Accepted, Outcome, Refusal};

@@ -14,8 +14,8 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::id::{
-    CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, Hash, KeyId, NodeId, OrgName, SecretName,
-    SiteName, TicketName, UserId, WorkloadName,
+    CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, Hash, HostName, KeyId, NodeId, OrgName,
+    SecretName, SiteName, TicketName, UserId, WorkloadName,
 };
 use crate::instant::rfc3339;
 use crate::local::{Date, TimeOfDay};
@@ -213,7 +213,7 @@ macro_rules! plain {
 }
 
 plain!(Text as to_string:
-    str, String, CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, Hash, KeyId, NodeId, OrgName, SecretName, SiteName, TicketName,
+    str, String, CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, Hash, HostName, KeyId, NodeId, OrgName, SecretName, SiteName, TicketName,
     UserId, WorkloadName, Date, TimeOfDay, KubernetesVersion, Kind, i32,
 );
 

@@ -1,6 +1,7 @@
 //! The resources of the replicated state.
 //!
-//! No type here skips fields or is untagged, because the same derives serve JSON and the binary snapshot.
+//! No type here skips fields or is untagged, because the same derives serve JSON and the binary snapshot. Only
+//! [`WorkloadSpec`] has a binary form of its own.
 
 mod address;
 mod admission;
@@ -15,10 +16,12 @@ mod federation;
 mod finding;
 mod land;
 mod maintenance;
+mod names;
 mod organisation;
 mod place;
 mod placement;
 mod recovery;
+mod replication;
 mod review;
 mod secret;
 mod site;
@@ -43,6 +46,7 @@ pub use federation::{Action, CoordinatorSet, Federation, Proposal, Timings, Timi
 pub use finding::ReportedFinding;
 pub use land::{LAENDER, Land, LandError};
 pub use maintenance::{Closed, Freeze, Maintenance, MaintenanceOf, Window, next_open};
+pub use names::{ClusterAddresses, DnsZone, ServedName, ZoneUpdates};
 pub use organisation::{Contact, LeaveStep, OrgRole, Organisation, Standing};
 pub use place::{
     ApiKind, Confidentiality, Coordinates, DistanceClass, EvidenceKind, KubernetesVersion, Network, Operator,
@@ -53,6 +57,7 @@ pub use placement::{
     PlacedCopy, Placement, SignedFinding, Verdict, VoterFinding, Waiting,
 };
 pub use recovery::{Absence, AbsentNode, LogEnd, Recovery, SignedLogEnd};
+pub use replication::{Data, DatabaseCopy, DatabaseReport, ReplicaState, Replication};
 pub use review::EvidenceReview;
 pub use secret::{Recipient, Sealed, SealedSecret};
 pub use site::{Der, Node, NodeStanding, Site};

@@ -53,6 +53,8 @@ pub enum Violation {
     /// The placement waits although nothing is missing, or does not contain what it waits for.
     #[error("the placement says wrongly for what it waits")]
     Waiting,
+    #[error("the database at {0} may lack acknowledged rows, and nobody has accepted their loss (I17)")]
+    LacksData(ClusterName),
 }
 
 /// Checks that `placement` may replace the one in `inventory`. Unchanged copies must satisfy only the rules that bind

@@ -69,6 +69,8 @@ pub(crate) struct Demand {
     pub(crate) standby: Option<Standby>,
     pub(crate) priority: u16,
     pub(crate) failover: FailoverAuthority,
+    /// `data.wait` in seconds, or `None` for a workload without `data`.
+    pub(crate) data_wait: Option<u32>,
 }
 
 impl Demand {
@@ -85,6 +87,7 @@ impl Demand {
             standby: spec.standby,
             priority: spec.priority,
             failover: spec.failover,
+            data_wait: spec.data.as_ref().map(|data| data.wait),
         }
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
     Cluster, Consent, CopyRole, Evidence, EvidenceKind, EvidenceSubject, Exception, Lease, LicenceVeto, Millis,
-    Organisation, PlacedCopy, Placement, Presence, SealedSecret, Site, SiteFacts, Standing, Workload,
+    Organisation, PlacedCopy, Placement, Presence, Replication, SealedSecret, Site, SiteFacts, Standing, Workload,
 };
 use verbund_model::{ClusterName, EvidenceName, ExceptionName, OrgName, PublicKey, SecretName, SiteName, WorkloadName};
 
@@ -45,6 +45,7 @@ pub struct Inventory {
     /// The shapes of the demands, each with the number of workloads that share it.
     shapes: OrdMap<Arc<Shape>, usize>,
     pub(crate) placements: OrdMap<WorkloadName, Arc<Placement>>,
+    replications: OrdMap<WorkloadName, Arc<Replication>>,
     pub(crate) reserved: OrdMap<ClusterName, Sum>,
     pub(crate) residents: OrdMap<ClusterName, OrdSet<WorkloadName>>,
     unsettled: OrdSet<WorkloadName>,
@@ -280,6 +281,19 @@ impl Inventory {
             }
         }
         self.settle(workload);
+    }
+
+    pub fn put_replication(&mut self, replication: &Replication) {
+        self.replications.insert(replication.workload.clone(), Arc::new(replication.clone()));
+    }
+
+    pub fn remove_replication(&mut self, workload: &WorkloadName) {
+        self.replications.remove(workload);
+    }
+
+    /// Returns the replication of a workload's database, once the database has accepted writes.
+    pub(crate) fn replication(&self, workload: &WorkloadName) -> Option<&Replication> {
+        self.replications.get(workload).map(Arc::as_ref)
     }
 
     #[must_use]

@@ -1,5 +1,6 @@
 //! Plans placements. Apply runs these pure functions on every replica.
 
+mod data;
 mod draft;
 mod exclusive;
 mod parallel;
@@ -144,8 +145,8 @@ fn empty(workload: &WorkloadName, request: &Request) -> Placement {
 /// Returns the workloads that a finding affects, the most urgent first, then by name.
 ///
 /// - An ended lease: exclusive workloads with an active copy of that generation or an older one there.
-/// - An unreachable site: parallel workloads with an active copy there, and all with a standby there. Exclusive copies there
-///   wait until their cluster's lease ends, which is another finding.
+/// - An unreachable site: parallel workloads and those with `data` with an active copy there, and all with a standby there.
+///   Other exclusive copies there wait until their cluster's lease ends, which is another finding.
 /// - A site that returned: workloads that lack something.
 #[must_use]
 pub fn lost(inventory: &Inventory, finding: &VoterFinding) -> Vec<WorkloadName> {
@@ -156,7 +157,7 @@ pub fn lost(inventory: &Inventory, finding: &VoterFinding) -> Vec<WorkloadName> 
         VoterFinding::Unreachable { site, .. } => {
             let clusters = inventory.site_clusters.get(site).into_iter().flatten();
             let concerns = |demand: &Demand, role, _| match role {
-                CopyRole::Active => !demand.is_exclusive(),
+                CopyRole::Active => !demand.is_exclusive() || demand.data_wait.is_some(),
                 CopyRole::Standby => true,
                 CopyRole::Stopping => false,
             };

@@ -89,6 +89,11 @@ pub enum Refused {
     NotActive,
     /// The request does not name a target cluster.
     NoTarget,
+    /// The cluster does not have the workload's database.
+    LacksData {
+        /// Name of the cluster.
+        cluster: ClusterName,
+    },
 }
 
 /// A copy that a workload lacks after planning.

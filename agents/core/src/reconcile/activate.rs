@@ -16,17 +16,18 @@ use crate::mirror::Mirror;
 use crate::names;
 use crate::object::{Object, ObjectKey};
 use crate::observed::{NamespaceState, ObservedCopy, ObservedObject, ObservedPod, Since};
+use crate::postgres::Database;
 use crate::readiness::{self, Readiness};
 use crate::render::{Context, DesiredObject, render};
 use crate::role::Role;
 use crate::{base, pods};
 
 /// The pods that may start in a namespace.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Admitted {
-    All,
-    Replicas,
     None,
+    Replicas,
+    All,
 }
 
 /// The first failure of a copy, and the first thing that it waits for.
@@ -100,8 +101,15 @@ impl Work<'_> {
                         .wait(format!("waiting until the namespace of an earlier copy is removed{colon}{waits_for}"));
                     return self.report(copy.epoch, progress.phase(observed));
                 }
+                let is_closed = facts.is_none_or(|facts| facts.fenced);
+                let awaited = context.database.filter(|_| copy.role == DesiredRole::Active).and_then(Database::awaited);
+                if let Some(reason) = awaited.clone().filter(|_| is_closed) {
+                    progress.wait(reason);
+                }
                 let admitted = if copy.role == DesiredRole::Standby {
                     self.admitted_at_standby(&desired, observed, &mut progress)
+                } else if awaited.is_some() && is_closed {
+                    Admitted::Replicas
                 } else if !copy.is_exclusive()
                     || !facts.is_some_and(|facts| facts.fenced)
                     || self.is_current(&desired, observed)
@@ -114,6 +122,7 @@ impl Work<'_> {
                     Admitted::None
                 };
                 let open = self.ensure_namespace(copy, facts, observed, context, admitted, &mut progress);
+                let open = if awaited.is_some() { open.min(Admitted::Replicas) } else { open };
                 if facts.is_some() || !copy.is_exclusive() {
                     self.apply(copy, &desired, open, observed, &mut progress);
                 }
@@ -198,7 +207,7 @@ impl Work<'_> {
         stale.is_empty()
     }
 
-    /// Applies the namespace and its base objects. Returns true if pods may start, that is, if the quota is open.
+    /// Applies the namespace and its base objects. Returns the pods that may start already.
     ///
     /// The namespace of an exclusive copy is created closed. A second step opens it if the objects have not changed. So a delayed
     /// write fails instead of undoing a fence.
@@ -210,7 +219,7 @@ impl Work<'_> {
         context: &Context<'_>,
         admitted: Admitted,
         progress: &mut Progress,
-    ) -> bool {
+    ) -> Admitted {
         let own = OwnObjects::of(self.workload.as_str(), observed);
         let live = match &observed.namespace {
             NamespaceState::Ours(namespace) => Some(namespace),
@@ -252,21 +261,21 @@ impl Work<'_> {
         }
         let is_open = |facts: &Facts| match admitted {
             Admitted::All => opens && !facts.fenced && facts.epoch >= copy.epoch,
-            Admitted::Replicas => standby && copy.role == DesiredRole::Standby && facts.standby,
+            Admitted::Replicas => standby && facts.standby,
             Admitted::None => false,
         };
         let open = facts.is_some_and(is_open) && fence::quota_is(self.workload.as_str(), observed, false);
         if !open && (copy.role == DesiredRole::Active || admitted == Admitted::Replicas) {
             progress.wait("opening its namespace for pods".to_owned());
         }
-        open
+        if open { admitted } else { Admitted::None }
     }
 
     fn apply(
         &mut self,
         copy: &DesiredCopy,
         desired: &[DesiredObject],
-        open: bool,
+        open: Admitted,
         observed: &ObservedCopy,
         progress: &mut Progress,
     ) {
@@ -293,7 +302,9 @@ impl Work<'_> {
             }
             // Controllers back off when their pods are rejected. So objects that create pods are created only once pods may
             // start. Existing ones are updated before.
-            if !open && !pods::is_inert(&key.kind) && own.get(key).is_none() {
+            let needed =
+                if Role::of(&one.object.body) == Some(Role::Both) { Admitted::Replicas } else { Admitted::All };
+            if open < needed && !pods::is_inert(&key.kind) && own.get(key).is_none() {
                 progress.wait(format!("{key}: not created yet"));
                 continue;
             }
@@ -370,7 +381,7 @@ fn is_of_another_type(object: &Object, live: &serde_json::Value) -> bool {
 }
 
 /// Returns the reason if an object must be applied. Returns `None` if it is up to date or being deleted.
-fn differs(object: &Object, there: Option<&ObservedObject>) -> Option<Why> {
+pub(super) fn differs(object: &Object, there: Option<&ObservedObject>) -> Option<Why> {
     let Some(there) = there else { return Some(Why::Missing) };
     let metadata = &there.live["metadata"];
     if !metadata["deletionTimestamp"].is_null() {

@@ -1,6 +1,7 @@
 //! Fencing: prevents pods from starting, cuts traffic and stops running pods. A pod counts as stopped only once the kubelet
 //! confirms it.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::Work;
@@ -9,6 +10,7 @@ use crate::action::{Act, Why};
 use crate::desired::DesiredCopy;
 use crate::facts::Facts;
 use crate::observed::{NamespaceState, ObservedCopy};
+use crate::postgres::Database;
 use crate::render::{Context, cut, render};
 use crate::{base, names};
 
@@ -25,6 +27,19 @@ pub fn is_quiet(observed: &ObservedCopy) -> bool {
         NamespaceState::Absent => is_gone(observed),
         NamespaceState::Foreign | NamespaceState::Terminating { .. } => false,
     }
+}
+
+/// Returns true if nothing runs or can start in a workload's namespace, except a database that outlasts the fence.
+#[must_use]
+pub fn has_stopped(observed: &ObservedCopy, database: Option<&Database<'_>>) -> bool {
+    let NamespaceState::Ours(namespace) = &observed.namespace else { return is_quiet(observed) };
+    let facts = Facts::read(&namespace.live);
+    if spared(&facts, database).is_some() { stands_by(&facts, observed) } else { is_quiet(observed) }
+}
+
+/// Returns the database if a fence lets it run. A fence never opens a namespace that is closed for replicas, too.
+pub(super) fn spared<'a>(facts: &Facts, database: Option<&'a Database<'a>>) -> Option<&'a Database<'a>> {
+    database.filter(|database| database.outlasts_fence() && facts.admits(true))
 }
 
 /// Returns true if every pod has ended, as confirmed by the kubelet.
@@ -62,6 +77,9 @@ impl Work<'_> {
         observed: &ObservedCopy,
         why: &Why,
     ) {
+        if let Some((copy, context)) = copy.filter(|(_, context)| spared(facts, context.database).is_some()) {
+            return self.fence_all_but_replicas(facts, copy, observed, context, why);
+        }
         if !is_fenced(facts, observed) {
             let fenced = Facts { fenced: true, standby: false, ..facts.clone() };
             let objects = vec![Arc::new(base::namespace(&fenced)), Arc::new(base::quota(&facts.workload, None))];
@@ -72,6 +90,27 @@ impl Work<'_> {
         }
         if observed.pods.iter().any(|pod| !pod.ended && !pod.terminating) {
             self.push(Act::DeletePods { grace: facts.stop_budget }, why.clone());
+        }
+    }
+
+    /// Turns a namespace into that of a standby. The admission policy then rejects all pods but replicas.
+    fn fence_all_but_replicas(
+        &mut self,
+        facts: &Facts,
+        copy: &DesiredCopy,
+        observed: &ObservedCopy,
+        context: &Context<'_>,
+        why: &Why,
+    ) {
+        if !facts.fenced {
+            let closed = base::namespace(&Facts { fenced: true, standby: true, ..facts.clone() });
+            self.push(Act::SetQuotaZero { objects: vec![Arc::new(closed)] }, why.clone());
+        }
+        self.cut(copy, observed, context, why);
+        let running = observed.pods.iter().filter(|pod| !pod.is_replica && !pod.ended && !pod.terminating);
+        let pods: BTreeSet<String> = running.map(|pod| pod.name.clone()).collect();
+        if !pods.is_empty() {
+            self.push(Act::StopPods { pods, grace: facts.stop_budget }, why.clone());
         }
     }
 

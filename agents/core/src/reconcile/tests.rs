@@ -1,3 +1,4 @@
+mod database;
 mod mirror;
 mod random;
 mod secrets;
@@ -60,11 +61,11 @@ fn acts(actions: &[Action]) -> Vec<&'static str> {
         Act::Prune { .. } => "prune",
         Act::SetQuotaZero { .. } => "quota",
         Act::CutTraffic { .. } => "traffic",
-        Act::DeletePods { .. } => "pods",
+        Act::DeletePods { .. } | Act::StopPods { .. } => "pods",
         Act::RestartPods { .. } => "restart",
         Act::MarkStopped { .. } => "mark",
         Act::SignReceipt { .. } => "receipt",
-        Act::Report { .. } => "report",
+        Act::Report { .. } | Act::ReportDatabase { .. } => "report",
     };
     actions.iter().map(|action| name(&action.act)).collect()
 }

@@ -12,7 +12,7 @@ use crate::samples::{ClusterFixture, EXCLUSIVE, GUARDED, PARALLEL, config_map, c
 
 impl ClusterFixture {
     pub(crate) fn context(&self) -> Context<'_> {
-        Context { cluster: self.cluster(), settings: &self.settings, images: None, mirror: None }
+        Context { cluster: self.cluster(), settings: &self.settings, images: None, mirror: None, database: None }
     }
 }
 

@@ -78,7 +78,7 @@ impl Agent {
 
     const fn context<'a>(&'a self, scopes: &'a Scopes) -> Context<'a> {
         let Self { cluster: name, listed, settings, .. } = self;
-        Context { cluster: Cluster { name, listed, scopes }, settings, images: None, mirror: None }
+        Context { cluster: Cluster { name, listed, scopes }, settings, images: None, mirror: None, database: None }
     }
 
     /// Returns the observed state of a workload.
@@ -123,8 +123,10 @@ impl Agent {
                 return Ok(());
             }
             Act::DeletePods { grace } => return Ok(self.driver.delete_pods(workload, grace).await?),
-            Act::RestartPods { pods, grace } => return Ok(self.driver.restart_pods(workload, &pods, grace).await?),
-            Act::SignReceipt { .. } | Act::Report { .. } => return Ok(()),
+            Act::StopPods { pods, grace } | Act::RestartPods { pods, grace } => {
+                return Ok(self.driver.restart_pods(workload, &pods, grace).await?);
+            }
+            Act::SignReceipt { .. } | Act::Report { .. } | Act::ReportDatabase { .. } => return Ok(()),
         };
         for object in objects {
             self.driver.apply(workload, &object).await?;
@@ -200,6 +202,7 @@ pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
         manifests,
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        database: None,
         amounts: Amounts { cpu_millis: 2_000, memory_bytes: 1 << 30, pods: 20, ..Amounts::default() },
     })
 }

@@ -66,6 +66,7 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
         manifests: manifests.iter().map(|manifest| Document::from_value(manifest).unwrap()).collect(),
         secrets: Default::default(),
         sealed_manifests: Default::default(),
+        database: None,
         amounts: Amounts::default(),
     };
     let scopes: Scopes = [

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use verbund_agent_core::{Desired, DesiredCopy, DesiredLease, DesiredRole, DesiredSecret};
+use verbund_agent_core::{Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret};
 use verbund_lease::Terms;
 use verbund_machine::{Held, State};
 use verbund_model::resource::{Amounts, Cluster, CopyRole, Mode, PlacedCopy, Workload, WorkloadSpec};
@@ -33,7 +33,9 @@ impl Copies {
         for (workload, copy) in state.desired(&cluster.name) {
             let name = workload.value.name.clone();
             let WorkloadSpec { manifests, secrets, sealed_manifests, .. } = &workload.value.spec;
+            let replication = state.replication(&name).map(|held| &held.value);
             let copy = DesiredCopy {
+                database: DesiredDatabase::of(&workload.value.spec, replication),
                 secrets: self.secrets.open(state, &name, secrets, opening),
                 sealed_manifests: self.sealed_manifests.open(state, &name, sealed_manifests, opening),
                 ..wanted(&workload, &copy)
@@ -82,6 +84,7 @@ impl Copies {
 fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {
     let same = |a: &Arc<[DesiredSecret]>, b: &Arc<[DesiredSecret]>| Arc::ptr_eq(a, b) || a == b;
     (a.epoch, a.role, &a.mode, a.generation, a.stop_budget) == (b.epoch, b.role, &b.mode, b.generation, b.stop_budget)
+        && a.database == b.database
         && same(&a.secrets, &b.secrets)
         && same(&a.sealed_manifests, &b.sealed_manifests)
 }
@@ -104,6 +107,7 @@ fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
         manifests: Arc::new([]),
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        database: None,
         amounts: spec.requirements.amounts.clone(),
     }
 }
@@ -124,6 +128,7 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
         manifests: Arc::new([]),
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        database: None,
         amounts: Amounts::default(),
     })
 }

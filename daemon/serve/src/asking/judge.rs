@@ -19,7 +19,7 @@ use verbund_identity::{AskedBy, SignatureVerifier as _};
 use verbund_keys::{AwsVerifier, ProvenKey};
 use verbund_machine::State;
 use verbund_model::phrase::{self, Phrase};
-use verbund_model::resource::{KeyOwner, Millis, Placement, RegisteredKey, UserRole, Workload};
+use verbund_model::resource::{KeyOwner, Millis, Placement, RegisteredKey, Replication, UserRole, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, Command, FederationId, KeyId, OrgName, Refusal, SiteName, UserId};
 
@@ -53,7 +53,7 @@ pub fn judge(
     if let Question::Clear(clearing) = question {
         let command = Command::DeleteWorkload { name: workload.clone() };
         state.authorise(&by.login.key, &command, now)?;
-        return clearable(clearing, cluster, placement);
+        return clearable(clearing, cluster, placement, state.replication(workload).map(|held| &held.value));
     }
     let events = matches!(question, Question::Events(_) | Question::Data(_));
     if may(&asker, sites_of, organisation, (&site.organisation, own), events) {
@@ -80,15 +80,23 @@ pub fn author(key: &RegisteredKey) -> Phrase {
 }
 
 /// Checks whether the data that a copy left on a cluster may be deleted. The request must be for this cluster and the current
-/// epoch, and no copy may be wanted there.
-fn clearable(clearing: &Clearing, cluster: &ClusterName, placement: Option<&Placement>) -> Result<(), Refusal> {
+/// epoch, and no copy may be wanted there, except a standby whose database does not follow the primary.
+fn clearable(
+    clearing: &Clearing,
+    cluster: &ClusterName,
+    placement: Option<&Placement>,
+    replication: Option<&Replication>,
+) -> Result<(), Refusal> {
     let conflict = |what: Phrase| Err(Refusal::Conflict { what });
     let workload = &clearing.workload;
     if clearing.cluster != *cluster {
         return conflict(phrase::cleared_elsewhere(workload, &clearing.cluster, cluster));
     }
     let Some(placement) = placement else { return Ok(()) };
-    if placement.copies.iter().any(|copy| copy.cluster == *cluster) || placement.target.as_ref() == Some(cluster) {
+    let is_detached =
+        |log: &Replication| log.serving && log.standby.as_ref() == Some(cluster) && log.follower().is_none();
+    let has_copy = placement.copies.iter().any(|copy| copy.cluster == *cluster);
+    if (has_copy && !replication.is_some_and(is_detached)) || placement.target.as_ref() == Some(cluster) {
         return conflict(phrase::copy_is_wanted(workload, cluster));
     }
     if placement.epoch != clearing.epoch {

@@ -3,7 +3,8 @@
 use verbund_identity::key_id;
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
-    Cluster, ClusterSpec, ClusterStanding, KeyOwner, Lease, Observation, RegisteredKey, Site, SiteFacts,
+    Cluster, ClusterAddresses, ClusterSpec, ClusterStanding, KeyOwner, Lease, Observation, RegisteredKey, Site,
+    SiteFacts,
 };
 use verbund_model::{Accepted, ClusterName, PublicKey, Refusal, SiteName};
 
@@ -120,6 +121,7 @@ impl CommandContext<'_> {
         }
         self.resolve_incidents(name);
         self.revoke(&agent);
+        self.delete::<ClusterAddresses>(name);
         self.delete::<Cluster>(name);
         Ok(self.changed())
     }

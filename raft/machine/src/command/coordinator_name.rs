@@ -9,12 +9,13 @@ use super::organisation::check_display_name;
 use crate::authority::Needed;
 use crate::command_context::{CommandContext, conflict};
 use crate::limits::MAX_COORDINATOR_NAMES;
+use crate::state::State;
 use crate::written::Written;
 
 impl Written for CoordinatorName {
     const MAX_COUNT: u64 = MAX_COORDINATOR_NAMES;
 
-    fn writer(&self) -> Needed<'_> {
+    fn writer<'a>(&'a self, _: &'a State) -> Needed<'a> {
         Needed::Coordinator
     }
 

@@ -14,7 +14,7 @@ use crate::limits::{MAX_KINDS, MAX_LIST, MAX_TEXT};
 const SHOWN: usize = 80;
 
 /// Returns the refusal for a field with a text of the wrong form.
-fn wrong(field: &str, found: &str, allowed: Phrase) -> Refusal {
+pub(super) fn wrong(field: &str, found: &str, allowed: Phrase) -> Refusal {
     let found: String = found.chars().take(SHOWN).map(|c| if c.is_control() { '?' } else { c }).collect();
     invalid(field, phrase::wanted(found, allowed))
 }

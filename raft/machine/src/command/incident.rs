@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
 
 use verbund_model::resource::{
-    AwaitedDecision, CopyRole, FailoverAuthority, Incident, Lease, Observation, Placement, Presence, VoterFinding,
-    Waiting, Workload,
+    AwaitedDecision, CopyRole, FailoverAuthority, Incident, Lease, Observation, Placement, Presence, Replication,
+    VoterFinding, Waiting, Workload,
 };
 use verbund_model::view::Change;
 use verbund_model::{Accepted, ClusterName, OrgName, TicketName, WorkloadName};
@@ -15,7 +15,7 @@ use super::ticket::given_name;
 use crate::command_context::{CommandContext, Decision, conflict, within};
 use crate::limits::{KEPT_TICKETS, MAX_OPEN_REPORTS};
 use crate::object::Object;
-use crate::reason::IncidentReason;
+use crate::reason::{IncidentReason, StandbyRows};
 
 /// The prefix of the names that the federation gives to incidents.
 pub(super) const INCIDENT: &str = "inc-";
@@ -222,7 +222,8 @@ impl CommandContext<'_> {
             return;
         };
         let (placement, workload) = (placement.value.clone(), &workload.value);
-        let asks = workload.spec.failover == FailoverAuthority::Ask && !workload.deleting;
+        // An automatic failover waits for a person only if rows may be missing.
+        let asks = workload.spec.failover != FailoverAuthority::Manual && !workload.deleting;
         let decision = AwaitedDecision { since: self.now, rpo: workload.spec.rpo };
         let names = self.state.index.incidents.of(name);
         let found = names.into_iter().filter_map(|name| self.state.find::<Incident>(&name));
@@ -248,15 +249,31 @@ impl CommandContext<'_> {
             placement.copies.iter().any(|copy| copy.cluster == *cluster && copy.role == CopyRole::Standby)
         };
         let left: Vec<&Incident> = open.iter().filter(|incident| !standby(&incident.cluster)).collect();
-        for incident in left.iter().filter(|incident| incident.awaits.is_none()) {
-            self.put(Incident { awaits: Some(decision), ..(*incident).clone() });
+        let missing = self.state.find::<Replication>(&placement.workload).and_then(|found| rows_missing(&found.value));
+        for incident in &left {
+            let reason = missing.as_ref().map_or_else(|| incident.reason.clone(), |reason| self.state.kept(reason));
+            if incident.awaits.is_none() || incident.reason != reason {
+                self.put(Incident { awaits: incident.awaits.or(Some(decision)), reason, ..(*incident).clone() });
+            }
         }
         let serving = placement.copies.iter().find(|copy| copy.role != CopyRole::Standby).map(|copy| &copy.cluster);
         if let (true, Some(cluster)) = (left.is_empty(), serving.or(placement.home.as_ref())) {
-            let reason = IncidentReason::NoCopy { cluster: cluster.clone() };
+            let reason = missing.unwrap_or_else(|| IncidentReason::NoCopy { cluster: cluster.clone() });
             self.open_incident(&placement.workload, cluster, &reason, Some(decision));
         }
     }
+}
+
+/// Returns the reason against a failover, unless the standby has every acknowledged row.
+fn rows_missing(replication: &Replication) -> Option<IncidentReason> {
+    let until = replication.standby.as_ref().and_then(|standby| replication.complete_until(standby));
+    let standby = match (replication.follower(), until) {
+        _ if replication.current().is_some() => return None,
+        (Some(_), _) => StandbyRows::AllButTheLast,
+        (None, Some(time)) => StandbyRows::Until(time),
+        (None, None) => StandbyRows::None,
+    };
+    Some(IncidentReason::RowsMissing { cluster: replication.primary.clone(), standby })
 }
 
 /// Returns true if a person reported the incident. Then only a person closes it.

@@ -184,6 +184,7 @@ fn refused_move(workload: &WorkloadName, refused: &Refused) -> Refusal {
         Refused::NoStandby => phrase::no_standby(workload),
         Refused::NoHome => phrase::never_moved(workload),
         Refused::NotActive => phrase::not_active(workload),
+        Refused::LacksData { cluster } => phrase::lacks_data(cluster, workload),
         Refused::NoTarget => phrase::no_target(workload),
     };
     conflict(what)

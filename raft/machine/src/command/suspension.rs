@@ -9,17 +9,18 @@ use crate::authority::{self, Needed};
 use crate::command_context::{CommandContext, conflict, gone, invalid, within};
 use crate::limits::{MAX_SUSPENDED, MAX_SUSPENSIONS};
 use crate::object::label;
+use crate::state::State;
 use crate::written::Written;
 
 impl Written for Suspension {
     const MAX_COUNT: u64 = MAX_SUSPENSIONS;
 
-    fn writer(&self) -> Needed<'_> {
+    fn writer<'a>(&'a self, _: &'a State) -> Needed<'a> {
         Needed::Coordinator
     }
 
     /// Nodes end a suspension whose time is over.
-    fn deleter(&self) -> Needed<'_> {
+    fn deleter<'a>(&'a self, _: &'a State) -> Needed<'a> {
         Needed::NodeOrCoordinator
     }
 

@@ -8,12 +8,13 @@ use super::form;
 use crate::authority::{Needed, Scope};
 use crate::command_context::{CommandContext, conflict, invalid};
 use crate::limits::MAX_TASKS;
+use crate::state::State;
 use crate::written::Written;
 
 impl Written for Task {
     const MAX_COUNT: u64 = MAX_TASKS;
 
-    fn writer(&self) -> Needed<'_> {
+    fn writer<'a>(&'a self, _: &'a State) -> Needed<'a> {
         let of = |organisation| Needed::CoordinatorOr(UserRole::Administrator, Scope::Organisation(organisation));
         self.organisation.as_ref().map_or(Needed::Coordinator, of)
     }

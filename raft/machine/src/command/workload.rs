@@ -3,7 +3,7 @@
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
     Cause, ChangeTicket, Consent, CopyRole, Exception, FenceLevel, Incident, LicenceVeto, Millis, Mode, Organisation,
-    Placement, SealedSecret, Workload,
+    Placement, Replication, SealedSecret, Workload,
 };
 use verbund_model::{Accepted, Hash, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
@@ -30,6 +30,7 @@ impl CommandContext<'_> {
             return Ok(Accepted::Unchanged { version: old.version });
         }
         let new_customer = old.is_some_and(|old| old.value.customer != workload.customer);
+        let new_database = old.is_some_and(|old| database(&old.value) != database(&workload));
         let ticket = self.planned_change(&workload, Purpose::Apply, emergency)?;
         let plan = self.state.plan_applied(&workload, self.now, ticket.name.clone())?;
         if let Some(expected) = expect {
@@ -45,6 +46,9 @@ impl CommandContext<'_> {
         }
         if new_customer {
             self.delete::<Consent>(name);
+        }
+        if new_database {
+            self.delete::<Replication>(name);
         }
         self.put(workload);
         self.put_ticket(ticket);
@@ -128,7 +132,8 @@ impl State {
         {
             return Err(invalid("customer", phrase::no_organisation(customer)));
         }
-        self.check_workload(&workload.name, &workload.spec)
+        self.check_workload(&workload.name, &workload.spec)?;
+        self.check_names(workload)
     }
 
     /// Fails if a running workload would change to the fence level `guard`, which cannot fence copies that were started
@@ -157,6 +162,9 @@ impl State {
         if old.is_some_and(|old| old.value.customer != workload.customer) {
             inventory.remove_consent(&workload.name);
         }
+        if old.is_some_and(|old| database(&old.value) != database(workload)) {
+            inventory.remove_replication(&workload.name);
+        }
         inventory.put_workload(workload);
         if let Some(LastEpoch(epoch)) = self.tables.last_epochs.get(&workload.name)
             && inventory.placement(&workload.name).is_none()
@@ -174,4 +182,9 @@ impl State {
         }
         inventory
     }
+}
+
+/// Returns the name of a workload's database.
+fn database(workload: &Workload) -> Option<&str> {
+    workload.spec.data.as_ref().map(|data| data.postgres.as_str())
 }

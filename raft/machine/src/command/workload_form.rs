@@ -5,6 +5,7 @@ use verbund_model::phrase::{self};
 use verbund_model::resource::{FenceLevel, Mode, Requirements, Site, Timings, WorkloadSpec};
 use verbund_model::{Document, Refusal, WorkloadName};
 
+use super::data_form::check_data;
 use super::form;
 use super::maintenance::check_maintenance;
 use super::manifest::Allowed;
@@ -39,7 +40,7 @@ impl State {
         for (at, document) in spec.manifests.iter().enumerate() {
             check_manifest(name, spec, &format!("spec.manifests[{at}]"), document)?;
         }
-        Ok(())
+        check_data(spec)
     }
 
     fn check_requirements(&self, wanted: &Requirements) -> Result<(), Refusal> {

@@ -74,6 +74,12 @@ fn found(country: &mut Country, signed: &SignedDirective, members: &Membership) 
     applied
 }
 
+/// Recovers the federation with its third node alone.
+pub fn recover_alone(country: &mut Country) {
+    let order = ordered(country, recovery(country, 2, &[0, 1]));
+    found(country, &order, &alone(FOUNDER));
+}
+
 fn refusal(country: &Country, recovery: Recovery) -> RecoveryError {
     country.f.state.check_founding(&ordered(country, recovery), &country.f.verifier).unwrap_err()
 }

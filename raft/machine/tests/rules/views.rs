@@ -73,6 +73,8 @@ fn of_everything() -> Country {
     let verbund_model::Accepted::Waiting { subject, .. } = country.f.act(&first, set) else { unreachable!() };
     country.f.act(&second, Command::Approve { subject });
     country.f.switch_all_on();
+    crate::names::name_one(&mut country);
+    crate::databases::start(&mut country, "d", crate::databases::with_data());
     let (organisation, contact) = (name("kost"), Some("Leitstelle".to_owned()));
     country.f.act(&ada, Command::UpdateOrganisation { organisation, display_name: None, contact });
     country.f.act(&first, Command::ReviewEvidence { name: name("c5-nord"), accepted: true, reason: String::new() });

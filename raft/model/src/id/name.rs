@@ -23,14 +23,18 @@ pub struct NameError {
     pub max: usize,
 }
 
-fn check(what: &'static str, max: usize, text: &str) -> Result<(), NameError> {
+/// Returns true for a DNS label in lower case with at most `max` characters.
+pub(super) fn is_label(text: &str, max: usize) -> bool {
     let alphabet = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
     let bytes = text.as_bytes();
-    let fits = (1..=max).contains(&bytes.len())
+    (1..=max).contains(&bytes.len())
         && bytes.iter().copied().all(alphabet)
         && bytes.first() != Some(&b'-')
-        && bytes.last() != Some(&b'-');
-    if fits { Ok(()) } else { Err(NameError { what, got: text.chars().take(80).collect(), max }) }
+        && bytes.last() != Some(&b'-')
+}
+
+fn check(what: &'static str, max: usize, text: &str) -> Result<(), NameError> {
+    if is_label(text, max) { Ok(()) } else { Err(NameError { what, got: text.chars().take(80).collect(), max }) }
 }
 
 macro_rules! name {

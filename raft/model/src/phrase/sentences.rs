@@ -463,6 +463,25 @@ sentences! {
     storage() "storage (bytes)";
     pods() "pods";
 
+    // Databases and DNS names.
+    data_needs_fence() "a workload with data must be exclusive, with the fence level data";
+    data_needs_standby() "a workload with data needs a standby, which gets the replica of its database";
+    data_needs_authority(secret) "the secret {secret} with the CA of the database is missing; \"verbund apply\" creates it";
+    name_of_database() "the name of a CloudNativePG Cluster in the manifests that are not sealed";
+    set_by_agents() "Verbund sets up replication and certificates of this database; remove the field";
+    waiting_commit() "on or remote_apply, because with rpo 0 each commit must wait for the standby";
+    lacks_data(cluster, workload) "cluster {cluster} does not have the database of workload {workload}; it can move to its standby once that receives rows (\"verbund describe standby {workload}\")";
+    rows_missing_since(cluster, since) "the database at cluster {cluster} lacks the rows written since {since}; accept the loss, or wait for the old copy";
+    last_rows_missing(cluster) "the database at cluster {cluster} may lack the last rows, because commits did not wait for it; accept the loss, or wait for the old copy";
+    not_host_and_port() "the address must be host:port, with IPv6 in brackets";
+    address_of_host() "the IP address of one host";
+    zone_without_servers() "no name server would answer for the zone; set servers, updates, or both";
+    server_needs_address() "a name server whose name is in the zone needs an IP address";
+    name_without_zone(host) "no zone contains the name {host}; \"verbund get zones\" lists the zones, and a coordinator can add one";
+    zone_of_others(zone, organisation) "zone {zone} does not list organisation {organisation}; a coordinator can add it";
+    name_of_server(host, zone) "{host} is a name server of zone {zone}; choose another name";
+    name_is_taken(host, workload) "workload {workload} already has the name {host}";
+
     // How data is protected from a copy at a site that is not trusted.
     protected_in_parallel() "Parallel: several copies may run; the one at the excluded site gets no traffic and no secrets any more.";
     protected_by_data() "Level data protects: the data store refuses older epochs, also from a hostile site.";

@@ -86,6 +86,11 @@ pub enum Waiting {
     Turn,
     /// The workload is running, but should move to another cluster. It moves when its maintenance windows open.
     Window,
+    /// The active copy is lost, and the workload waits for its return before it fails over (`data.wait`).
+    Return {
+        /// Time of the failover, in milliseconds since 1970.
+        until: Millis,
+    },
 }
 
 /// The cause of a placement.
@@ -267,7 +272,8 @@ pub struct Incident {
     pub resolved: bool,
 }
 
-/// A decision about a failover that a person must make, because the workload has `failover: ask`.
+/// A decision about a failover that a person must make, because the workload has `failover: ask`, or because its standby
+/// may lack rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct AwaitedDecision {

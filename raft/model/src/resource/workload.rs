@@ -1,11 +1,13 @@
 //! Workloads of a Softwarebetreiber, and their requirements.
 
+mod stored;
+
 use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{DistanceClass, Maintenance, Millis, Requirements};
+use super::{Data, DistanceClass, Maintenance, Millis, Requirements, ServedName};
 use crate::document::Document;
 use crate::id::{ExceptionName, KeyId, OrgName, SecretName, SiteName, WorkloadName};
 
@@ -60,7 +62,8 @@ pub struct Standby {
 
 /// The desired state of a workload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(remote = "Self", rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(rename = "WorkloadSpec")]
 pub struct WorkloadSpec {
     /// Requirements for the clusters that run the workload.
     pub requirements: Requirements,
@@ -82,6 +85,13 @@ pub struct WorkloadSpec {
     pub rpo: u32,
     /// The decision about a failover when the workload's site is lost.
     pub failover: FailoverAuthority,
+    /// A database that follows the workload to its standby. It needs the fence level `data`.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "stored::some_data")]
+    #[schemars(with = "Data")]
+    pub data: Option<Data>,
+    /// DNS names that lead to the active copies, from 1 to 8.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "stored::some_names")]
+    pub names: Vec<ServedName>,
     /// Times at which planned moves may happen.
     #[serde(default)]
     pub maintenance: Maintenance,
@@ -99,6 +109,12 @@ impl WorkloadSpec {
     /// Returns everything that its site must be able to open: secrets and sealed manifests.
     pub fn sealed(&self) -> impl Iterator<Item = &SecretName> {
         self.secrets.iter().chain(&self.sealed_manifests)
+    }
+
+    /// Returns true if it has one of the fields that exist from log format 6 on.
+    #[must_use]
+    pub const fn has_data_or_names(&self) -> bool {
+        self.data.is_some() || !self.names.is_empty()
     }
 }
 

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use verbund_model::resource::{Cause, CopyRole, FailoverAuthority, FenceLevel, Mode, PlacedCopy, Waiting};
+use verbund_model::resource::{
+    Cause, CopyRole, FailoverAuthority, FenceLevel, Mode, PlacedCopy, ReplicaState, Waiting,
+};
 
 use super::{Case, Violation};
 
@@ -112,7 +114,10 @@ impl Case<'_> {
     fn waiting(&self) -> Result<(), Violation> {
         let wrong = match &self.placement.waiting {
             Some(Waiting::Fence { cluster }) => !self.placement.copies.iter().any(|copy| copy.cluster == *cluster),
-            Some(Waiting::Person) => self.demand.failover == FailoverAuthority::Automatic,
+            Some(Waiting::Person) => {
+                self.demand.failover == FailoverAuthority::Automatic && self.demand.data_wait.is_none()
+            }
+            Some(Waiting::Return { .. }) => self.demand.data_wait.is_none(),
             Some(Waiting::NotPlaceable | Waiting::Turn) => false,
             None | Some(Waiting::Window) => self.role(CopyRole::Active).next().is_none(),
         };
@@ -122,6 +127,7 @@ impl Case<'_> {
     /// Checks the authority, the generation and the fencing of an activation.
     fn activation(&self, copy: &PlacedCopy) -> Result<(), Violation> {
         self.authority(copy)?;
+        self.rows(copy)?;
         let open = self.inventory.leases.get(&copy.cluster).filter(|lease| lease.open).map(|lease| lease.generation);
         let generation_fits = match self.demand.mode {
             Mode::Exclusive { .. } => open == Some(copy.generation),
@@ -139,7 +145,7 @@ impl Case<'_> {
     /// Checks that an exclusive copy starts only when every other one is proven stopped (lease.md 5, 8, 11).
     fn fenced(&self, started: &PlacedCopy, fence: FenceLevel) -> Result<(), Violation> {
         for old in self.before.map_or(&[][..], |before| &before.copies) {
-            if old.role == CopyRole::Standby || old.cluster == started.cluster {
+            if old.role == CopyRole::Standby || old.cluster == started.cluster || self.commits_through(old, started) {
                 continue;
             }
             let closed = self.inventory.leases.get(&old.cluster).is_some_and(|lease| {
@@ -151,6 +157,31 @@ impl Case<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Returns true if every commit of `old` waits for the database of `started`, which has all earlier ones. Then `old`
+    /// commits nothing after the promotion (data.md 1).
+    fn commits_through(&self, old: &PlacedCopy, started: &PlacedCopy) -> bool {
+        self.inventory.replication(&self.placement.workload).is_some_and(|replication| {
+            replication.primary == old.cluster
+                && replication.standby.as_ref() == Some(&started.cluster)
+                && replication.state == ReplicaState::Current
+        })
+    }
+
+    /// Checks that a workload starts where its rows are, unless a person accepts their loss (data.md 3).
+    fn rows(&self, started: &PlacedCopy) -> Result<(), Violation> {
+        let Some(replication) = self.inventory.replication(&self.placement.workload) else { return Ok(()) };
+        let cluster = &started.cluster;
+        let handed_over = replication.serving && replication.token.is_some();
+        let gets_all = replication.standby.as_ref() == Some(cluster)
+            && (replication.state == ReplicaState::Current || handed_over);
+        let has_some = replication.copies.get(cluster).is_some_and(|copy| copy.complete_until.is_some());
+        let accepted = self.placement.cause == Cause::Failover || replication.loss_accepted.as_ref() == Some(cluster);
+        if replication.primary == *cluster || gets_all || (has_some && accepted) {
+            return Ok(());
+        }
+        Err(Violation::LacksData(cluster.clone()))
     }
 
     /// Checks that a lost copy is replaced only with the authority that the workload demands.

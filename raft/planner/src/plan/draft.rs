@@ -2,7 +2,9 @@
 
 use std::borrow::Cow;
 
-use verbund_model::resource::{Cause, CopyPhase, CopyRole, FailoverAuthority, PlacedCopy, Placement, Waiting};
+use verbund_model::resource::{
+    Cause, CopyPhase, CopyRole, FailoverAuthority, PlacedCopy, Placement, Replication, Waiting,
+};
 use verbund_model::{ClusterName, SiteName};
 
 use super::{Authority, empty};
@@ -18,6 +20,8 @@ pub(super) struct Draft<'g, 'a> {
     pub(super) workspace: &'g Workspace<'a>,
     pub(super) request: &'g Request,
     pub(super) demand: &'a Demand,
+    /// `None` if the place of a database does not limit the plan.
+    pub(super) replication: Option<&'a Replication>,
     subject: Subject<'a>,
     authority: Authority,
     /// `None` if it has no placement yet.
@@ -39,7 +43,9 @@ impl<'g, 'a> Draft<'g, 'a> {
         let mut placement = before.cloned().unwrap_or_else(|| empty(&demand.name, request));
         placement.waiting = None;
         let subject = workspace.subject(demand);
-        Self { workspace, request, demand, subject, authority, before, placement, choices: vec![], lacks: vec![] }
+        let replication = workspace.inventory.replication(&demand.name).filter(|_| authority == Authority::AsDemanded);
+        let (choices, lacks) = (vec![], vec![]);
+        Self { workspace, request, demand, replication, subject, authority, before, placement, choices, lacks }
     }
 
     /// Returns true if a person asked for a move.
@@ -69,16 +75,17 @@ impl<'g, 'a> Draft<'g, 'a> {
 
     /// Returns true if the workload already had permission to continue, and only waited for a place.
     pub(super) fn waited_for_place(&self) -> bool {
-        self.waited_for(&Waiting::NotPlaceable)
+        self.waited() == Some(&Waiting::NotPlaceable)
     }
 
     /// Returns true if the workload waited for a person's decision.
     pub(super) fn waited_for_person(&self) -> bool {
-        self.waited_for(&Waiting::Person)
+        self.waited() == Some(&Waiting::Person)
     }
 
-    fn waited_for(&self, waiting: &Waiting) -> bool {
-        self.before.is_some_and(|before| before.waiting.as_ref() == Some(waiting))
+    /// Returns what the workload waited for before this plan.
+    pub(super) fn waited(&self) -> Option<&Waiting> {
+        self.before?.waiting.as_ref()
     }
 
     /// Returns the clusters with a copy of this role, in the order of names.
@@ -145,7 +152,9 @@ impl<'g, 'a> Draft<'g, 'a> {
         let seek = self.seek(CopyRole::Active, others, &[]);
         match self.workspace.reasons(&seek, cluster) {
             None => Some(Refused::UnknownCluster { cluster: cluster.clone() }),
-            Some(reasons) if reasons.is_empty() => None,
+            Some(reasons) if reasons.is_empty() => {
+                (!self.may_go_to(cluster)).then(|| Refused::LacksData { cluster: cluster.clone() })
+            }
             Some(reasons) => Some(Refused::Unfit { cluster: cluster.clone(), reasons }),
         }
     }
@@ -176,8 +185,11 @@ impl<'g, 'a> Draft<'g, 'a> {
 
     /// Returns a place for an active copy beside `others`. A standby comes before any other place.
     pub(super) fn find(&self, others: &[ClusterName], avoid: &[ClusterName]) -> Option<ClusterName> {
-        let mut standbys = self.at(CopyRole::Standby);
-        let standby = standbys.find(|c| !avoid.contains(c) && self.unfit(c, others).is_none());
+        let fits = |cluster: &&ClusterName| !avoid.contains(cluster) && self.unfit(cluster, others).is_none();
+        let standby = self.at(CopyRole::Standby).find(fits);
+        if let Some(replication) = self.replication {
+            return standby.or(Some(&replication.primary).filter(fits)).cloned();
+        }
         let best = || self.workspace.best(&self.seek(CopyRole::Active, others, avoid)).map(|(cluster, _)| cluster);
         standby.or_else(best).cloned()
     }

@@ -42,6 +42,14 @@ fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLe
         }
         return Ok(());
     }
+    let is_lost = draft.is_lost(serving) || (!leased && draft.unfit(serving, &[]).is_some());
+    if is_lost && draft.may_replace() && draft.has_current_standby() {
+        match draft.waits_until() {
+            Some(until) => draft.wait(Waiting::Return { until }),
+            None => draft.stop(serving),
+        }
+        return Ok(());
+    }
     if leased {
         if draft.may_move() && draft.should_leave(serving) {
             move_if_possible(draft, serving);
@@ -55,7 +63,7 @@ fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLe
             Some(cluster) => draft.wait(Waiting::Fence { cluster }),
             None => draft.activate(serving, &[]),
         }
-    } else if draft.may_replace() {
+    } else if draft.may_replace() && draft.replication.is_none() {
         draft.stop(serving);
     } else {
         draft.wait(Waiting::Person);
@@ -74,7 +82,10 @@ fn move_on_request(draft: &mut Draft<'_, '_>, serving: &ClusterName) -> Result<(
 fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> Result<(), Refused> {
     let away: Vec<ClusterName> = serving.into_iter().cloned().collect();
     let target = match draft.request.cause {
-        Cause::Drill => draft.request.target.clone().or_else(|| standby_that_fits(draft)).ok_or(Refused::NoStandby)?,
+        Cause::Drill => {
+            let target = draft.request.target.clone().or_else(|| standby_that_fits(draft));
+            target.ok_or_else(|| lacks_data(draft).unwrap_or(Refused::NoStandby))?
+        }
         Cause::Relocate => draft.request.target.clone().ok_or(Refused::NoTarget)?,
         Cause::Failback => {
             let home = draft.request.target.clone().or_else(|| draft.placement.home.clone());
@@ -83,8 +94,8 @@ fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> R
         _ => match draft.request.target.clone() {
             Some(target) => target,
             // Without an active copy, `start` searches for a place, and reports what the workload waits for.
-            None if serving.is_none() => return Ok(()),
-            None => draft.find(&[], &away).ok_or(Refused::NoPlace)?,
+            None if serving.is_none() && draft.replication.is_none() => return Ok(()),
+            None => draft.find(&[], &away).ok_or_else(|| lacks_data(draft).unwrap_or(Refused::NoPlace))?,
         },
     };
     if Some(&target) == serving {
@@ -108,6 +119,12 @@ fn standby_that_fits(draft: &Draft<'_, '_>) -> Option<ClusterName> {
     draft.at(CopyRole::Standby).find(|standby| draft.unfit(standby, &[]).is_none()).cloned()
 }
 
+/// Returns the refusal for a standby that lacks nothing but the database.
+fn lacks_data(draft: &Draft<'_, '_>) -> Option<Refused> {
+    let mut refusals = draft.at(CopyRole::Standby).filter_map(|standby| draft.unfit(standby, &[]));
+    refusals.find(|refused| matches!(refused, Refused::LacksData { .. }))
+}
+
 /// Moves a copy whose place is no longer valid, if there is another place, which is reserved first. If the move must wait
 /// for a window, the placement shows that.
 fn move_if_possible(draft: &mut Draft<'_, '_>, serving: &ClusterName) {
@@ -126,7 +143,9 @@ fn move_if_possible(draft: &mut Draft<'_, '_>, serving: &ClusterName) {
 fn start(draft: &mut Draft<'_, '_>, fence: FenceLevel) {
     let Some(place) = next_place(draft) else {
         let running = running(draft, fence, None);
-        draft.wait(running.map_or(Waiting::NotPlaceable, |cluster| Waiting::Fence { cluster }));
+        // A person can still choose a standby that lacks rows.
+        let otherwise = if lacks_data(draft).is_some() { Waiting::Person } else { Waiting::NotPlaceable };
+        draft.wait(running.map_or(otherwise, |cluster| Waiting::Fence { cluster }));
         draft.lack(Lack::Active);
         return;
     };
@@ -135,6 +154,7 @@ fn start(draft: &mut Draft<'_, '_>, fence: FenceLevel) {
             draft.reserve(&place, &[]);
             draft.wait(Waiting::Fence { cluster });
         }
+        None if !draft.may_start_at(&place) => draft.wait(Waiting::Person),
         None => {
             draft.activate(&place, &[]);
             draft.placement.target = None;
@@ -157,7 +177,7 @@ fn next_place(draft: &mut Draft<'_, '_>) -> Option<ClusterName> {
 /// there, and ends the old one first (lease.md 11).
 fn running(draft: &Draft<'_, '_>, fence: FenceLevel, place: Option<&ClusterName>) -> Option<ClusterName> {
     let old = draft.placement.copies.iter().filter(|copy| copy.role != CopyRole::Standby);
-    let mut old = old.filter(|copy| Some(&copy.cluster) != place);
+    let mut old = old.filter(|copy| Some(&copy.cluster) != place && !draft.is_fenced_by_standby(&copy.cluster, place));
     let by_time = matches!(fence, FenceLevel::Data | FenceLevel::Guard);
     old.find(|copy| !(by_time && has_ended(draft, &copy.cluster, copy.generation))).map(|copy| copy.cluster.clone())
 }

@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::*;
 use crate::role::is_replica;
 
-/// A simulated cluster with one namespace. It stores applied objects, and runs the pods of Deployments while the quota and the
+/// A simulated cluster with one namespace. It stores applied objects, and runs the pods of Deployments and databases while the quota and the
 /// admission policy allow it.
 #[derive(Default)]
 pub(super) struct Toy {
@@ -37,11 +37,11 @@ impl Toy {
                 self.pods.values_mut().for_each(|pod| pod.terminating = true);
                 Ok(())
             }
-            Act::RestartPods { pods, .. } => {
+            Act::StopPods { pods, .. } | Act::RestartPods { pods, .. } => {
                 self.pods.retain(|name, _| !pods.contains(name));
                 Ok(())
             }
-            Act::SignReceipt { .. } | Act::Report { .. } => Ok(()),
+            Act::SignReceipt { .. } | Act::Report { .. } | Act::ReportDatabase { .. } => Ok(()),
         }
     }
 
@@ -91,6 +91,10 @@ impl Toy {
             if self.admits(template) {
                 pods.extend((0..replicas).map(|n| (format!("{}-{n}", key.name), template.clone())));
             }
+        }
+        for (key, body) in self.objects.iter().filter(|(key, _)| key.kind.kind == "Cluster") {
+            let template = json!({ "metadata": body["spec"]["inheritedMetadata"] });
+            pods.extend(self.admits(&template).then(|| (format!("{}-0", key.name), template)));
         }
         for (name, template) in pods {
             self.start(name, &template);

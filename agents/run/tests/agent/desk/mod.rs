@@ -46,6 +46,7 @@ pub fn copy(workload: &str, mode: Mode, role: DesiredRole, epoch: u64, bodies: &
         manifests: bodies.iter().map(|body| Document::from_value(body).unwrap()).collect(),
         secrets: Arc::new([]),
         sealed_manifests: Arc::new([]),
+        database: None,
         amounts: Amounts { pods: 1, ..Amounts::default() },
     }
 }

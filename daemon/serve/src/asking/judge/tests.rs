@@ -126,7 +126,8 @@ fn access_depends_on_the_role() {
 #[test]
 fn leftovers_are_cleared_only_where_no_copy_is_wanted() {
     let clearing = Clearing { workload: "kfz".parse().unwrap(), cluster: "nord-1".parse().unwrap(), epoch: 4 };
-    let at = |cluster: &str, placement: Option<&Placement>| clearable(&clearing, &cluster.parse().unwrap(), placement);
+    let at =
+        |cluster: &str, placement: Option<&Placement>| clearable(&clearing, &cluster.parse().unwrap(), placement, None);
     let placement = |epoch: u64, cluster: &str, role: &str, target: Option<&str>| -> Placement {
         let copy = serde_json::json!({ "cluster": cluster, "role": role, "epoch": epoch, "generation": 0, "since": 1, "phase": "ready" });
         serde_json::from_value(

@@ -34,6 +34,7 @@ pub fn plan(plan: &Plan, cause: &Cause, before: Option<&Placement>, out: &mut St
         Some(Waiting::NotPlaceable) => Some("a place".to_owned()),
         Some(Waiting::Fence { cluster }) => Some(format!("the fence of {cluster}")),
         Some(Waiting::Person) => Some("a person".to_owned()),
+        Some(Waiting::Return { .. }) => Some("its lost copy".to_owned()),
         Some(Waiting::Turn) => Some("its turn".to_owned()),
         Some(Waiting::Window) => Some("its window".to_owned()),
     };

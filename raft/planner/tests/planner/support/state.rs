@@ -391,6 +391,8 @@ impl WorkloadText {
                 rto: 0,
                 rpo: 0,
                 failover: self.failover,
+                data: None,
+                names: Vec::new(),
                 maintenance: Maintenance::default(),
                 secrets: self.secrets.clone(),
                 sealed_manifests: BTreeSet::new(),

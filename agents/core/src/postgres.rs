@@ -1,0 +1,219 @@
+//! Makes a workload's CloudNativePG `Cluster` follow the federation's decisions (architecture/data.md).
+//!
+//! [`Database`] decides what happens to the database in this cluster, `objects` adds the fields to its `Cluster`, [`Sample`] is
+//! what PostgreSQL reports, and [`Tracker`] derives the state of the standby from samples.
+
+mod objects;
+mod sample;
+mod tracker;
+
+use std::sync::Arc;
+
+use serde_json::Value;
+use verbund_model::ClusterName;
+use verbund_model::resource::{Data, DatabaseReport, ReplicaState, Replication};
+
+pub(crate) use self::objects::{companions, key};
+pub use self::sample::{DatabaseReading, Sample, Seen, is_hopeless, service_name};
+pub use self::tracker::Tracker;
+use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole};
+use crate::names;
+use crate::observed::ObservedCopy;
+
+/// The relation of the database in this cluster to the primary.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Local {
+    Absent,
+    /// It is the primary, or can follow it.
+    Follows,
+    /// It is from before the last failover. CloudNativePG does not rewind between clusters, so it would never catch up.
+    Outdated,
+    /// The log does not know where its rows come from.
+    Unknown,
+}
+
+/// The task for the database of a standby.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Task {
+    /// Run it as a replica, or copy it.
+    Follow,
+    /// Stop it and leave it unchanged until the log says more.
+    Wait(String),
+    /// Stop it and leave it unchanged until its owner decides.
+    Keep(String),
+    /// Ask the log for permission to delete it.
+    Ask(DatabaseReport),
+    Delete,
+}
+
+/// The database of a copy: what the log says about it, and what is in this cluster.
+#[derive(Clone, Debug)]
+pub struct Database<'a> {
+    copy: &'a DesiredCopy,
+    wanted: &'a DesiredDatabase,
+    here: &'a ClusterName,
+    /// Its `Cluster`, as read from the API server.
+    live: Option<Arc<Value>>,
+    seen: Seen,
+}
+
+impl<'a> Database<'a> {
+    /// Returns `None` if the copy has no `data`.
+    #[must_use]
+    pub fn of(copy: &'a DesiredCopy, observed: &ObservedCopy, here: &'a ClusterName, seen: Seen) -> Option<Self> {
+        let wanted = copy.database.as_ref()?;
+        let key = key(copy, &wanted.data);
+        let live = observed.objects.iter().find(|(other, _)| other.identity() == key.identity());
+        Some(Self { copy, wanted, here, live: live.map(|(_, object)| object.live.clone()), seen })
+    }
+
+    /// Returns true if this cluster does not have its `Cluster`.
+    #[must_use]
+    pub const fn is_absent(&self) -> bool {
+        self.live.is_none()
+    }
+
+    pub(crate) const fn data(&self) -> &Data {
+        &self.wanted.data
+    }
+
+    const fn replication(&self) -> Option<&'a Replication> {
+        self.wanted.replication.as_ref()
+    }
+
+    fn is_primary(&self) -> bool {
+        self.replication().map_or(self.copy.role == DesiredRole::Active, |log| log.primary == *self.here)
+    }
+
+    /// Returns true if the `Cluster` in the API server names this cluster as the primary.
+    fn is_promoted(&self) -> bool {
+        self.live.as_ref().is_some_and(|live| live["spec"]["replica"]["primary"] == *objects::site_name(self.here))
+    }
+
+    fn local(&self, log: &Replication) -> Local {
+        let Some(live) = self.live.as_ref().filter(|live| live["metadata"]["deletionTimestamp"].is_null()) else {
+            return Local::Absent;
+        };
+        let lineage = live["metadata"]["annotations"][names::LINEAGE].as_str().and_then(|text| text.parse().ok());
+        match lineage {
+            Some(lineage) if lineage == log.lineage && (self.is_primary() || !self.is_promoted()) => Local::Follows,
+            Some(lineage) if (log.began..log.lineage).contains(&lineage) => Local::Outdated,
+            _ => Local::Unknown,
+        }
+    }
+
+    /// Returns the reason if the rest of the workload must not start yet. The log must know the database first. Otherwise a
+    /// failover would start with an empty one.
+    pub(crate) fn awaited(&self) -> Option<String> {
+        if self.replication().is_some() && self.is_promoted() && self.seen.sample.is_some_and(|sample| sample.writable)
+        {
+            return None;
+        }
+        let cause = self.lacks().or(self.seen.trouble.as_deref()).map(|cause| format!(": {cause}")).unwrap_or_default();
+        Some(format!("waiting until the database {} accepts writes{cause}", self.data().postgres))
+    }
+
+    /// Returns the standby for which this primary must stop cleanly, during a planned move.
+    pub(crate) fn hands_over_to(&self) -> Option<&'a ClusterName> {
+        let log = self.replication().filter(|log| log.serving && log.loss_accepted.is_none())?;
+        let can = self.copy.role == DesiredRole::Stopping && self.is_primary() && self.live.is_some();
+        log.follower().filter(|_| can)
+    }
+
+    /// Returns true if the database keeps running while the rest of the workload is fenced.
+    pub(crate) fn outlasts_fence(&self) -> bool {
+        match self.copy.role {
+            DesiredRole::Active => self.live.is_some(),
+            DesiredRole::Standby => self.live.is_some() && self.task() == Task::Follow,
+            DesiredRole::Stopping => self.hands_over_to().is_some(),
+            DesiredRole::Gone { .. } => false,
+        }
+    }
+
+    /// Returns true once the log has the proof that this primary has stopped cleanly.
+    pub(crate) fn is_handed_over(&self) -> bool {
+        self.replication().and_then(Replication::heir).is_some()
+    }
+
+    /// Returns CloudNativePG's proof that this primary has stopped cleanly.
+    pub(crate) fn demotion_token(&self) -> Option<&str> {
+        let status = &self.live.as_ref().filter(|_| !self.is_promoted())?["status"];
+        status["demotionToken"].as_str().filter(|token| !token.is_empty())
+    }
+
+    /// Returns the task for a standby (data.md 4 and 5).
+    pub(crate) fn task(&self) -> Task {
+        let waits = |reason: &str| Task::Wait(reason.to_owned());
+        let Some(log) = self.replication() else {
+            return if self.live.is_none() { Task::Follow } else { waits("waiting until the primary accepts writes") };
+        };
+        if self.is_primary() {
+            return waits("the database here is the primary; it stays stopped until the workload is active again");
+        }
+        let own = log.copies.get(self.here).cloned().unwrap_or_default();
+        let is_needed = !log.serving || [log.follower(), log.loss_accepted.as_ref()].contains(&Some(self.here));
+        let local = self.local(log);
+        let released = self.seen.released == Some(log.lineage);
+        let keep = |why: &str| {
+            let (workload, here) = (&self.copy.workload, self.here);
+            Task::Keep(format!(
+                "the database here is stopped and kept, because {why}; save what you need, then run \"verbund delete data \
+                 {workload} --cluster {here}\" to copy it again"
+            ))
+        };
+        match local {
+            Local::Absent | Local::Follows if is_needed => return Task::Follow,
+            Local::Follows if !released && !self.seen.hopeless => return Task::Follow,
+            Local::Outdated | Local::Unknown if is_needed => return waits("waiting until the primary accepts writes"),
+            Local::Outdated if own.kept && !released => return keep("it may have rows that the primary lacks"),
+            Local::Unknown if !released => return keep("it is not a replica of the primary"),
+            _ => {}
+        }
+        match own.complete_until {
+            Some(_) => Task::Ask(DatabaseReport::Discarded { lineage: log.lineage }),
+            None if local == Local::Absent => Task::Follow,
+            None => Task::Delete,
+        }
+    }
+
+    /// Returns the reason if the `Cluster` must not be applied yet.
+    pub(crate) fn lacks(&self) -> Option<&'static str> {
+        let Some(log) = self.replication() else {
+            return (!self.is_primary()).then_some("waiting until the primary accepts writes");
+        };
+        if self.is_primary() {
+            // A promotion ends the replication, so the last rows must arrive first.
+            let end = self.promotion_token().and_then(sample::end_of).filter(|_| !self.is_promoted());
+            let is_behind = end.is_some_and(|end| self.seen.sample.is_none_or(|sample| sample.position <= end));
+            return is_behind.then_some("waiting for the last rows of the old primary");
+        }
+        if log.address(&log.primary).is_none() || (self.live.is_none() && !log.serving) {
+            return Some("waiting for the address of the primary");
+        }
+        // A new Cluster would use the volumes of the old one.
+        let is_clear = self.seen.claims == Some(0) && log.complete_until(self.here).is_none();
+        (self.live.is_none() && !is_clear).then_some("waiting until the volumes of an earlier database are deleted")
+    }
+
+    fn promotion_token(&self) -> Option<&'a str> {
+        self.replication().filter(|log| !log.serving && self.is_primary())?.token.as_deref()
+    }
+}
+
+/// Returns true if a workload waits for its database to change, so that the agent should sample it often.
+#[must_use]
+pub fn is_changing(copy: &DesiredCopy, seen: &Seen) -> bool {
+    let Some(wanted) = &copy.database else { return false };
+    let joins =
+        |log: &Replication| wanted.synchronous && matches!(log.state, ReplicaState::Streaming | ReplicaState::Joining);
+    match copy.role {
+        DesiredRole::Active => {
+            !seen.sample.is_some_and(|sample| sample.writable) || wanted.replication.as_ref().is_some_and(joins)
+        }
+        DesiredRole::Stopping => true,
+        DesiredRole::Standby | DesiredRole::Gone { .. } => false,
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,193 @@
+//! The fields that the agent adds to a `Cluster`, and the objects that accompany it.
+
+use serde_json::{Value, json};
+use verbund_model::ClusterName;
+use verbund_model::resource::Data;
+
+use super::Database;
+use super::sample::{PORT, QUERY, ROUND, STANDBY, service_name};
+use crate::desired::DesiredCopy;
+use crate::object::{Object, ObjectKey, Origin, owner};
+use crate::{names, role};
+
+/// The entry of `externalClusters` for the first copy. It has no `application_name`, because PostgreSQL would count a running
+/// `pg_basebackup` as the standby.
+const FIRST_COPY: &str = "verbund-first-copy";
+/// Ports of an instance: PostgreSQL, its status for the operator, and its metrics.
+const INSTANCE_PORTS: [u16; 3] = [PORT, 8000, 9187];
+/// The usual ports of API servers. Instances read their `Cluster` there.
+const API_PORTS: [u16; 3] = [443, 6443, 8443];
+/// Key of the query in its ConfigMap.
+const QUERIES: &str = "queries";
+
+/// Returns the key of a database's `Cluster`.
+pub(crate) fn key(copy: &DesiredCopy, data: &Data) -> ObjectKey {
+    ObjectKey::new(&format!("{}/v1", Data::GROUP), "Cluster", Some(copy.workload.as_str()), &data.postgres)
+}
+
+/// Returns the name of a cluster in `externalClusters` and as a standby. The prefix keeps it apart from names of instances.
+pub(super) fn site_name(cluster: &ClusterName) -> String {
+    format!("verbund-site-{cluster}")
+}
+
+/// Returns the ConfigMap with the query for samples, and the NetworkPolicy for the instances.
+pub(crate) fn companions(copy: &DesiredCopy) -> Vec<Object> {
+    let Some(wanted) = &copy.database else { return Vec::new() };
+    let (workload, name) = (copy.workload.as_str(), service_name(&wanted.data));
+    let object = |api: &str, kind: &str, mut body: Value| {
+        (body["apiVersion"], body["kind"]) = (api.into(), kind.into());
+        body["metadata"] = json!({ "name": name, "namespace": workload, "labels": owner(workload) });
+        Object::seal(ObjectKey::new(api, kind, Some(workload), &name), Origin::Manifest, body)
+    };
+    let copies = wanted.replication.iter().flat_map(|log| log.copies.values());
+    let others = copies.filter_map(|copy| Some(copy.address.as_ref()?.port));
+    let tcp = |port: u16| json!({ "protocol": "TCP", "port": port });
+    let egress: Vec<Value> = [PORT, 8000].into_iter().chain(API_PORTS).chain(others).map(tcp).collect();
+    let policy = json!({ "spec": {
+        "podSelector": { "matchLabels": { "cnpg.io/cluster": wanted.data.postgres } },
+        "policyTypes": ["Ingress", "Egress"],
+        "ingress": [{ "ports": INSTANCE_PORTS.map(tcp) }],
+        "egress": [{ "ports": egress }],
+    } });
+    vec![
+        object("v1", "ConfigMap", json!({ "data": { QUERIES: QUERY } })),
+        object("networking.k8s.io/v1", "NetworkPolicy", policy),
+    ]
+}
+
+impl Database<'_> {
+    /// Adds the fields for replication between sites to the body of the `Cluster`.
+    pub(crate) fn complete(&self, body: &mut Value) {
+        let (data, log) = (self.data(), self.replication());
+        let authority = data.authority().map(|name| name.to_string());
+        set(body, &["spec", "certificates", "serverCASecret"], authority.clone());
+        set(body, &["spec", "certificates", "clientCASecret"], authority);
+        // A demotion must not wait until clients disconnect.
+        set(body, &["spec", "smartShutdownTimeout"], 0);
+        set(body, &["spec", "monitoring", "metricsQueriesTTL"], "0s");
+        push(
+            body,
+            &["spec", "monitoring", "customQueriesConfigMap"],
+            json!({ "name": service_name(data), "key": QUERIES }),
+        );
+        set(body, &["spec", "inheritedMetadata", "labels", names::ROLE], role::BOTH);
+        // Each site has its own passwords. The annotation changes the Secrets, so that a new primary sets its passwords again.
+        let activation = log.map_or(self.copy.epoch, |log| log.epoch);
+        set(body, &["spec", "inheritedMetadata", "annotations", names::ACTIVATION], activation.to_string());
+        if let Some(log) = log {
+            set(body, &["metadata", "annotations", names::LINEAGE], log.lineage.to_string());
+        }
+        // During a planned move, the operator would check some steps again only after 10 s.
+        if self.promotion_token().is_some() || (self.hands_over_to().is_some() && !self.is_handed_over()) {
+            set(body, &["metadata", "annotations", names::NUDGE], (self.seen.now / 600).to_string());
+        }
+        self.add_service(body);
+        self.add_replication(body);
+        self.add_bootstrap(body);
+        self.add_standby(body);
+    }
+
+    /// Adds the Service through which other sites reach the primary, unless the manifest defines it.
+    fn add_service(&self, body: &mut Value) {
+        let (name, path) = (service_name(self.data()), &["spec", "managed", "services", "additional"]);
+        let mut services = field(body, path).as_array().into_iter().flatten();
+        if !services.any(|service| service["serviceTemplate"]["metadata"]["name"] == *name) {
+            let template = json!({ "metadata": { "name": name }, "spec": { "type": "LoadBalancer" } });
+            push(body, path, json!({ "selectorType": "rw", "serviceTemplate": template }));
+        }
+    }
+
+    fn add_replication(&self, body: &mut Value) {
+        let log = self.replication();
+        let primary = self.hands_over_to().or(log.map(|log| &log.primary)).unwrap_or(self.here);
+        let standby = log.and_then(|log| log.standby.as_ref());
+        let source = if primary == self.here { standby.unwrap_or(self.here) } else { primary };
+        let mut replica =
+            json!({ "self": site_name(self.here), "primary": site_name(primary), "source": site_name(source) });
+        if let Some(token) = self.promotion_token() {
+            replica["promotionToken"] = token.into();
+        }
+        set(body, &["spec", "replica"], replica);
+        push(body, &["spec", "externalClusters"], self.external(&site_name(self.here), self.here));
+        push(body, &["spec", "externalClusters"], self.external(FIRST_COPY, source));
+        if source != self.here {
+            let mut other = self.external(&site_name(source), source);
+            other["connectionParameters"]["application_name"] = site_name(self.here).into();
+            push(body, &["spec", "externalClusters"], other);
+        }
+    }
+
+    fn external(&self, name: &str, cluster: &ClusterName) -> Value {
+        let address = self.replication().and_then(|log| log.address(cluster));
+        // Without an address, connections must fail.
+        let (host, port) = address.map_or(("unknown.invalid", PORT), |address| (&address.host, address.port));
+        let certificate = format!("{}-replication", self.data().postgres);
+        json!({
+            "name": name,
+            // The CA belongs to this database alone, so the name in the certificate does not matter.
+            "connectionParameters": {
+                "host": host, "port": port.to_string(), "user": "streaming_replica", "dbname": "postgres",
+                "sslmode": "verify-ca", "connect_timeout": "5",
+            },
+            "sslCert": { "name": certificate, "key": "tls.crt" },
+            "sslKey": { "name": certificate, "key": "tls.key" },
+            "sslRootCert": { "name": self.data().authority(), "key": "ca.crt" },
+        })
+    }
+
+    /// Once the log knows the database, a new `Cluster` starts as a copy. So an empty database never replaces rows. An existing
+    /// one keeps its method, because defaults of the old method would remain beside a new one.
+    fn add_bootstrap(&self, body: &mut Value) {
+        let is_copy = |live: &Value| live["spec"]["bootstrap"]["pg_basebackup"]["source"] == FIRST_COPY;
+        if !self.live.as_deref().map_or(self.replication().is_some(), is_copy) {
+            return;
+        }
+        let mut copy = json!({ "source": FIRST_COPY });
+        for method in body["spec"]["bootstrap"].as_object().into_iter().flat_map(|methods| methods.values()) {
+            for name in ["database", "owner", "secret"].into_iter().filter(|name| !method[name].is_null()) {
+                copy[name] = method[name].clone();
+            }
+        }
+        set(body, &["spec", "bootstrap"], json!({ "pg_basebackup": copy }));
+    }
+
+    /// Lets commits wait for the standby exactly while the log says so (data.md 1 and 2). A primary that is being demoted
+    /// keeps waiting (data.md 4).
+    fn add_standby(&self, body: &mut Value) {
+        let Some(log) = self.replication().filter(|_| self.is_primary()) else { return };
+        let Some(standby) = log.standby.as_ref().map(site_name) else { return };
+        set(body, &["spec", "postgresql", "parameters", STANDBY], standby.as_str());
+        if !log.state.is_synchronous() {
+            return;
+        }
+        set(body, &["spec", "postgresql", "parameters", ROUND], log.round.to_string());
+        // A commit waits for every name in the list, so no instance of this site can replace the standby.
+        let local = u64::from(body["spec"]["instances"].as_u64().is_some_and(|instances| instances > 1));
+        let synchronous = json!({
+            "method": "any", "number": 1 + local, "standbyNamesPre": [standby], "maxStandbyNamesFromCluster": local,
+            "dataDurability": "required",
+        });
+        set(body, &["spec", "postgresql", "synchronous"], synchronous);
+    }
+}
+
+/// Returns the field at a path, and creates it if necessary. Values on the way that are not objects are replaced.
+fn field<'a>(body: &'a mut Value, path: &[&str]) -> &'a mut Value {
+    path.iter().fold(body, |value, name| {
+        if !value.is_object() {
+            *value = json!({});
+        }
+        &mut value[*name]
+    })
+}
+
+fn set(body: &mut Value, path: &[&str], value: impl Into<Value>) {
+    *field(body, path) = value.into();
+}
+
+fn push(body: &mut Value, path: &[&str], item: Value) {
+    match field(body, path) {
+        Value::Array(items) => items.push(item),
+        other => *other = json!([item]),
+    }
+}

@@ -1,0 +1,136 @@
+//! What a running database reports about itself. The agent has no SQL connection: it reads the result of one query from the
+//! metrics of the primary's pod.
+
+use data_encoding::BASE64;
+use serde_json::Value;
+use verbund_model::resource::{Address, Data};
+
+/// The port of PostgreSQL.
+pub(super) const PORT: u16 = 5432;
+/// A setting of PostgreSQL: the `application_name` of the standby.
+pub(super) const STANDBY: &str = "verbund.standby";
+/// A setting of PostgreSQL: the round in which commits began to wait. It shows that this configuration is in force, and not an
+/// earlier one with the same standby.
+pub(super) const ROUND: &str = "verbund.round";
+
+/// The query, in the format of CloudNativePG's exporter. The exporter leaves out columns that are NULL.
+pub(super) const QUERY: &str = r#"verbund_replica:
+  target_databases: [postgres]
+  query: >-
+    SELECT (NOT pg_is_in_recovery())::int AS writable,
+    (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END
+    - '0/0'::pg_lsn)::float8 AS position,
+    coalesce((SELECT max(flush_lsn - '0/0'::pg_lsn) FROM pg_stat_replication
+    WHERE state = 'streaming' AND application_name = current_setting('verbund.standby', true)), -1)::float8 AS flushed,
+    CASE WHEN strpos(current_setting('synchronous_standby_names'), '"' || current_setting('verbund.standby', true) || '"') > 0
+    THEN coalesce(nullif(current_setting('verbund.round', true), ''), '-1')::float8 ELSE -1 END AS round,
+    (SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming')::int AS receiving
+  metrics:
+  - writable: {usage: GAUGE, description: 1 if the database accepts writes}
+  - position: {usage: GAUGE, description: Position in the WAL that is on disk or replayed}
+  - flushed: {usage: GAUGE, description: Position that the standby at the other site has on disk or -1}
+  - round: {usage: GAUGE, description: Round since which commits wait for that standby or -1}
+  - receiving: {usage: GAUGE, description: 1 if this replica receives WAL}
+"#;
+
+/// Log messages of a replica that can never catch up: the primary has deleted the WAL that it needs, or has another history.
+const HOPELESS: [&str; 2] = ["has already been removed", "forked off current database system timeline"];
+
+/// Returns the name of the Service through which other sites reach a database.
+#[must_use]
+pub fn service_name(data: &Data) -> String {
+    format!("{}-sites", data.postgres)
+}
+
+/// Returns true if a line in the log of a replica shows that it must be copied again.
+#[must_use]
+pub fn is_hopeless(line: &str) -> bool {
+    // Messages of client sessions name a user, and may quote any text.
+    !line.contains("\"user_name\"") && HOPELESS.iter().any(|message| line.contains(message))
+}
+
+/// One result of the query. Positions are bytes in the WAL.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Sample {
+    pub writable: bool,
+    /// A primary has everything before this position on disk, and a replica has replayed it.
+    pub position: u64,
+    /// The position that the standby has on disk. `None` if it does not stream.
+    pub flushed: Option<u64>,
+    /// The round since which commits wait for the standby. `None` if they do not wait.
+    pub round: Option<u64>,
+    /// True if this replica streams from its primary.
+    pub receiving: bool,
+}
+
+impl Sample {
+    /// Parses metrics in the text format of Prometheus. Returns `None` unless all values are there.
+    #[must_use]
+    pub fn parse(metrics: &str) -> Option<Self> {
+        let value = |wanted: &str| {
+            let values = metrics.lines().filter_map(|line| line.strip_prefix("cnpg_verbund_replica_")?.split_once(' '));
+            let mut numbers =
+                values.filter(|(name, _)| *name == wanted).map(|(_, number)| number.trim().parse::<f64>());
+            let number = numbers.next()?.ok().filter(|number| number.is_finite())?;
+            Some((number >= 0.0).then_some(number as u64))
+        };
+        Some(Self {
+            writable: value("writable")?? == 1,
+            position: value("position")??,
+            flushed: value("flushed")?,
+            round: value("round")?,
+            receiving: value("receiving")?? > 0,
+        })
+    }
+}
+
+/// Returns the position of the old primary's last checkpoint, from a demotion token.
+pub(super) fn end_of(token: &str) -> Option<u64> {
+    let content: Value = serde_json::from_slice(&BASE64.decode(token.as_bytes()).ok()?).ok()?;
+    let (high, low) = content["latestCheckpointREDOLocation"].as_str()?.split_once('/')?;
+    let half = |text: &str| u32::from_str_radix(text, 16).ok().map(u64::from);
+    Some(half(high)? << 32 | half(low)?)
+}
+
+/// What a driver reads about a database.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct DatabaseReading {
+    /// The pod of the primary, or of the instance that replicates from the other site.
+    pub pod: Option<Value>,
+    /// The metrics of that pod, or the reason why they cannot be read.
+    pub metrics: Option<Result<String, String>>,
+    /// The Service with the [`service_name`].
+    pub service: Option<Value>,
+}
+
+impl DatabaseReading {
+    /// Returns the address of the load balancer. Without one, returns that of the pod's node with the node port.
+    #[must_use]
+    pub fn address(&self) -> Option<Address> {
+        let service = self.service.as_ref()?;
+        let (ingress, port) = (&service["status"]["loadBalancer"]["ingress"][0], &service["spec"]["ports"][0]);
+        let (host, port) = match ingress["ip"].as_str().or(ingress["hostname"].as_str()) {
+            Some(host) => (host, &port["port"]),
+            None => (self.pod.as_ref()?["status"]["hostIP"].as_str()?, &port["nodePort"]),
+        };
+        let port = port.as_u64()?;
+        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }.parse().ok()
+    }
+}
+
+/// What the agent knows about a database besides its objects.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Seen {
+    /// The last sample under the copy's present role and epoch.
+    pub sample: Option<Sample>,
+    /// The reason if a running pod gives no sample.
+    pub trouble: Option<String>,
+    /// The number of its volume claims. It is known only while no pod runs.
+    pub claims: Option<usize>,
+    /// True if its log shows that it can never catch up.
+    pub hopeless: bool,
+    /// The lineage during which its owner requested its deletion.
+    pub released: Option<u64>,
+    /// The agent's clock, in milliseconds.
+    pub now: u64,
+}

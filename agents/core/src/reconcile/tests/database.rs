@@ -1,0 +1,336 @@
+//! A database follows the log: what its `Cluster` contains, when it stops, and when it is deleted.
+
+use data_encoding::BASE64;
+use serde_json::Value;
+use verbund_model::ClusterName;
+use verbund_model::resource::{Data, DatabaseCopy, DatabaseReport, FenceLevel, Mode, ReplicaState, Replication};
+
+use super::*;
+use crate::desired::DesiredDatabase;
+use crate::postgres::{Database, Sample, Seen};
+
+const WRITABLE: Sample = Sample { writable: true, position: 100, flushed: None, round: None, receiving: false };
+const REPLICA: Sample = Sample { writable: false, receiving: true, ..WRITABLE };
+
+fn cluster(name: &str) -> ClusterName {
+    name.parse().unwrap()
+}
+
+/// Returns the log of a database whose standby is current. This cluster is `alpha`.
+fn log(primary: &str, standby: &str) -> Replication {
+    let copy =
+        |port| DatabaseCopy { address: format!("192.0.2.1:{port}").parse().ok(), complete_until: Some(1), kept: false };
+    Replication {
+        workload: "wohngeld".parse().unwrap(),
+        primary: cluster(primary),
+        epoch: 1,
+        serving: true,
+        standby: Some(cluster(standby)),
+        state: ReplicaState::Current,
+        round: 12,
+        began: 10,
+        lineage: 10,
+        token: None,
+        loss_accepted: None,
+        copies: [(cluster("alpha"), copy(31_001)), (cluster("beta"), copy(31_002))].into(),
+    }
+}
+
+/// Returns the log after a failover from `alpha` to `beta`.
+fn failed_over(serving: bool, own: DatabaseCopy) -> Replication {
+    let mut log = Replication { epoch: 2, serving, state: ReplicaState::Detached, lineage: 20, ..log("beta", "alpha") };
+    log.copies.insert(cluster("alpha"), own);
+    log
+}
+
+struct Site {
+    toy: Toy,
+    copy: DesiredCopy,
+    seen: Seen,
+    given: Given,
+}
+
+impl Site {
+    fn new(role: DesiredRole) -> Self {
+        let bootstrap = json!({ "initdb": { "database": "fach", "owner": "amt", "encoding": "UTF8" } });
+        let database = json!({
+            "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" },
+            "spec": { "instances": 1, "bootstrap": bootstrap },
+        });
+        let mut copy = copy(
+            Mode::Exclusive { fence: FenceLevel::Data },
+            role,
+            u64::from(role == DesiredRole::Active),
+            &[deployment(), database],
+        );
+        copy.database = Some(DesiredDatabase {
+            data: Data { postgres: "db".into(), wait: 0 },
+            synchronous: true,
+            replication: None,
+        });
+        Self { toy: Toy::default(), copy, seen: Seen { claims: Some(0), ..Seen::default() }, given: HELD }
+    }
+
+    fn primary() -> Self {
+        let mut site = Self::new(DesiredRole::Active);
+        site.run();
+        site.seen.sample = Some(WRITABLE);
+        site.follow(DesiredRole::Active, 1, log("alpha", "beta"));
+        site
+    }
+
+    fn standby() -> Self {
+        let mut site = Self::new(DesiredRole::Standby);
+        let mut empty = Replication { state: ReplicaState::Detached, ..log("beta", "alpha") };
+        empty.copies.remove(&cluster("alpha"));
+        site.follow(DesiredRole::Standby, 0, empty);
+        site.seen = Seen { sample: Some(REPLICA), ..Seen::default() };
+        site.follow(DesiredRole::Standby, 0, log("beta", "alpha"));
+        site
+    }
+
+    fn follow(&mut self, role: DesiredRole, epoch: u64, log: Replication) -> Vec<Action> {
+        (self.copy.role, self.copy.epoch) = (role, epoch);
+        self.copy.database.as_mut().unwrap().replication = Some(log);
+        self.run()
+    }
+
+    /// Runs some rounds, and returns all their actions.
+    fn run(&mut self) -> Vec<Action> {
+        let mut fixture = ClusterFixture::new();
+        fixture.scopes.insert(samples::kind("postgresql.cnpg.io/v1/Cluster"), Scope::Namespaced);
+        let mut all = Vec::new();
+        for _ in 0..8 {
+            let observed = self.toy.observe();
+            let database = Database::of(&self.copy, &observed, &fixture.name, self.seen.clone());
+            let context = Context { database: database.as_ref(), ..fixture.context() };
+            let actions = reconcile(&self.copy.workload, Some(&self.copy), &observed, self.given, &context);
+            actions.iter().for_each(|action| self.toy.carry_out(&action.act).unwrap());
+            self.toy.settle();
+            all.extend(actions);
+        }
+        all
+    }
+
+    fn live(&mut self) -> Option<&mut Value> {
+        self.toy.objects.iter_mut().find(|(key, _)| key.kind.kind == "Cluster").map(|(_, body)| body)
+    }
+
+    fn spec(&mut self) -> Value {
+        self.live().map_or(Value::Null, |live| live["spec"].clone())
+    }
+
+    fn pods(&self) -> Vec<&str> {
+        self.toy.pods.keys().map(String::as_str).collect()
+    }
+}
+
+fn reports(actions: &[Action]) -> Vec<&DatabaseReport> {
+    actions
+        .iter()
+        .filter_map(|action| if let Act::ReportDatabase { report } = &action.act { Some(report) } else { None })
+        .collect()
+}
+
+#[test]
+fn application_starts_once_the_log_knows_the_database() {
+    let mut site = Site::new(DesiredRole::Active);
+    site.seen.sample = Some(WRITABLE);
+    site.run();
+    assert_eq!(site.pods(), ["db-0"]);
+    assert!(site.spec()["bootstrap"]["initdb"].is_object());
+    site.follow(DesiredRole::Active, 1, log("alpha", "beta"));
+    assert_eq!(site.pods(), ["db-0", "web-0", "web-1"]);
+}
+
+/// `verbund apply` creates a workload without manifests, which opens its namespace.
+#[test]
+fn application_waits_in_an_open_namespace_too() {
+    let mut site = Site::new(DesiredRole::Active);
+    settle(&mut site.toy, &DesiredCopy { manifests: [].into(), database: None, ..site.copy.clone() }, HELD);
+    site.run();
+    assert_eq!(site.pods(), ["db-0"]);
+}
+
+#[test]
+fn commits_wait_exactly_while_the_log_says_so() {
+    let mut site = Site::primary();
+    for state in [ReplicaState::Detached, ReplicaState::Joining, ReplicaState::Streaming, ReplicaState::Current] {
+        site.follow(DesiredRole::Active, 1, Replication { state, ..log("alpha", "beta") });
+        let synchronous = &site.spec()["postgresql"]["synchronous"];
+        assert_eq!(synchronous["standbyNamesPre"] == json!(["verbund-site-beta"]), state.is_synchronous(), "{state:?}");
+        assert_eq!(synchronous.is_null(), !state.is_synchronous());
+    }
+}
+
+#[test]
+fn new_cluster_is_a_copy_once_the_log_knows_the_database() {
+    let mut primary = Site::primary();
+    primary.toy.objects.retain(|key, _| key.kind.kind != "Cluster");
+    primary.run();
+    for mut site in [primary, Site::standby()] {
+        let copy = json!({ "pg_basebackup": { "source": "verbund-first-copy", "database": "fach", "owner": "amt" } });
+        assert_eq!(site.spec()["bootstrap"], copy);
+    }
+}
+
+#[test]
+fn first_copy_does_not_count_as_the_standby() {
+    let spec = Site::standby().spec();
+    let parameters = |name: &Value| {
+        let mut all = spec["externalClusters"].as_array().unwrap().iter();
+        all.find(|one| one["name"] == *name).unwrap()["connectionParameters"].clone()
+    };
+    let (copy, stream) =
+        (parameters(&spec["bootstrap"]["pg_basebackup"]["source"]), parameters(&spec["replica"]["source"]));
+    assert_eq!((&copy["port"], &copy["application_name"]), (&json!("31002"), &Value::Null));
+    assert_eq!((&stream["port"], &stream["application_name"]), (&json!("31002"), &json!("verbund-site-alpha")));
+}
+
+#[test]
+fn promoted_standby_starts_the_application_once_it_is_writable() {
+    let mut site = Site::standby();
+    let promoted = Replication {
+        serving: false,
+        standby: None,
+        state: ReplicaState::Detached,
+        lineage: 20,
+        ..log("alpha", "beta")
+    };
+    let actions = site.follow(DesiredRole::Active, 2, promoted);
+    assert!(!acts(&actions).contains(&"pods"), "{actions:?}");
+    let spec = site.spec();
+    assert!(spec["replica"]["primary"] == "verbund-site-alpha" && spec["postgresql"]["synchronous"].is_null());
+    assert_eq!(site.pods(), ["db-0"]);
+    site.seen.sample = Some(WRITABLE);
+    site.run();
+    assert_eq!(site.pods(), ["db-0", "web-0", "web-1"]);
+}
+
+#[test]
+fn lost_lease_stops_the_application_but_not_the_database() {
+    let mut site = Site::primary();
+    let before = site.spec();
+    site.given = LOST;
+    site.run();
+    site.toy.scale_up(1);
+    assert_eq!((site.spec(), site.pods()), (before, vec!["db-0"]));
+}
+
+#[test]
+fn former_primary_stops_unchanged_and_is_deleted_once_the_log_allows_it() {
+    let mut site = Site::primary();
+    let (before, has_rows) = (site.spec(), log("alpha", "beta").copies[&cluster("alpha")].clone());
+    assert!(acts(&site.follow(DesiredRole::Stopping, 1, failed_over(false, has_rows.clone()))).contains(&"receipt"));
+    site.follow(DesiredRole::Standby, 0, failed_over(false, has_rows));
+    assert_eq!((site.spec(), site.pods()), (before, vec![]));
+    // Its volumes must be gone before the new copy starts.
+    site.seen = Seen { claims: Some(1), ..Seen::default() };
+    site.follow(DesiredRole::Standby, 0, failed_over(true, DatabaseCopy::default()));
+    assert!(site.live().is_none());
+    site.seen.claims = Some(0);
+    site.run();
+    assert!(site.spec()["bootstrap"]["pg_basebackup"].is_object() && site.pods() == ["db-0"]);
+}
+
+#[test]
+fn kept_database_is_deleted_only_at_its_owners_request() {
+    let mut site = Site::primary();
+    let (before, kept) = (site.spec(), DatabaseCopy { address: None, complete_until: Some(1), kept: true });
+    // A request from before the failover does not count.
+    site.seen = Seen { released: Some(10), ..Seen::default() };
+    let actions = site.follow(DesiredRole::Standby, 0, failed_over(true, kept));
+    assert!(matches!(phase(&actions), Some(CopyPhase::Failed { reason }) if reason.contains("verbund delete data")));
+    assert!(reports(&actions).is_empty() && site.pods().is_empty());
+    site.seen.released = Some(20);
+    assert_eq!(reports(&site.run())[0], &DatabaseReport::Discarded { lineage: 20 });
+    assert_eq!(site.spec(), before);
+    site.follow(DesiredRole::Standby, 0, failed_over(true, DatabaseCopy::default()));
+    assert!(site.live().is_none());
+}
+
+#[test]
+fn database_of_unknown_origin_is_kept() {
+    for lineage in [json!(null), json!("9"), json!("21")] {
+        let mut site = Site::primary();
+        site.live().unwrap()["metadata"]["annotations"][names::LINEAGE] = lineage;
+        site.follow(DesiredRole::Standby, 0, failed_over(true, DatabaseCopy::default()));
+        assert!(site.live().is_some() && site.pods().is_empty());
+    }
+}
+
+#[test]
+fn replica_that_cannot_catch_up_is_discarded_once_it_is_detached() {
+    let mut site = Site::standby();
+    site.seen.hopeless = true;
+    assert!(reports(&site.run()).is_empty());
+    let detached = Replication { state: ReplicaState::Detached, ..log("beta", "alpha") };
+    assert_eq!(reports(&site.follow(DesiredRole::Standby, 0, detached))[0], &DatabaseReport::Discarded { lineage: 10 });
+    assert!(site.live().is_some());
+}
+
+#[test]
+fn receipt_of_a_planned_move_waits_until_the_log_has_the_token() {
+    let mut site = Site::primary();
+    let synchronous = site.spec()["postgresql"]["synchronous"].clone();
+    let actions = site.follow(DesiredRole::Stopping, 1, log("alpha", "beta"));
+    let position = |name| acts(&actions).iter().position(|act| *act == name);
+    assert!(position("pods") < position("apply") && position("receipt").is_none(), "{:?}", acts(&actions));
+    let spec = site.spec();
+    assert_eq!(
+        (&spec["replica"]["primary"], &spec["postgresql"]["synchronous"]),
+        (&json!("verbund-site-beta"), &synchronous)
+    );
+    site.live().unwrap()["status"]["demotionToken"] = "token".into();
+    let actions = site.run();
+    assert!(
+        matches!(reports(&actions)[0], DatabaseReport::Demoted { epoch: 1, .. })
+            && !acts(&actions).contains(&"receipt")
+    );
+    let handed_over = Replication { token: Some("token".into()), ..log("alpha", "beta") };
+    assert!(acts(&site.follow(DesiredRole::Stopping, 1, handed_over)).contains(&"receipt"));
+    let actions = site.follow(DesiredRole::Standby, 0, log("beta", "alpha"));
+    assert!(!acts(&actions).contains(&"pods") && site.pods() == ["db-0"]);
+}
+
+#[test]
+fn promotion_of_a_planned_move_waits_for_the_last_rows() {
+    let mut site = Site::standby();
+    let token = BASE64.encode(br#"{"latestCheckpointREDOLocation":"0/64"}"#);
+    let moved = Replication {
+        serving: false,
+        token: Some(token.clone()),
+        state: ReplicaState::Detached,
+        ..log("alpha", "beta")
+    };
+    site.follow(DesiredRole::Active, 2, moved);
+    assert_eq!(site.spec()["replica"]["primary"], "verbund-site-beta");
+    site.seen.sample = Some(Sample { position: 101, ..REPLICA });
+    site.run();
+    let replica = &site.spec()["replica"];
+    assert!(replica["primary"] == "verbund-site-alpha" && replica["promotionToken"] == *token);
+}
+
+#[test]
+fn older_agent_changes_nothing_and_says_why() {
+    let mut site = Site::primary();
+    site.copy = site.copy.without_database().unwrap();
+    assert!(!serde_json::to_string(&site.copy).unwrap().contains("\"database\":{"));
+    let actions = site.run();
+    assert!(acts(&actions).iter().all(|act| *act == "report"));
+    assert!(matches!(phase(&actions), Some(CopyPhase::Starting { reason }) if reason.contains("too old")));
+}
+
+#[test]
+fn fields_of_wrong_types_do_not_panic() {
+    for spec in [
+        json!(1),
+        json!({ "postgresql": [], "managed": { "services": 1 }, "externalClusters": {}, "bootstrap": { "a": 1 } }),
+    ] {
+        let mut site = Site::standby();
+        let body = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" }, "spec": spec });
+        site.copy.manifests = [verbund_model::Document::from_value(&body).unwrap()].into();
+        site.follow(DesiredRole::Active, 1, log("alpha", "beta"));
+        assert!(site.spec()["postgresql"]["synchronous"].is_object());
+    }
+}

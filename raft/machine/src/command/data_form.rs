@@ -1,0 +1,72 @@
+//! The form of a workload with a database.
+
+use serde_json::Value;
+use verbund_model::Refusal;
+use verbund_model::phrase::{self};
+use verbund_model::resource::{FenceLevel, Mode, WorkloadSpec};
+
+use super::form;
+use crate::command_context::invalid;
+use crate::limits::MAX_DATA_WAIT;
+
+/// Fields of a `Cluster` that agents set, or that contradict those.
+const RESERVED: [&str; 8] = [
+    "replica",
+    "postgresql.synchronous",
+    "minSyncReplicas",
+    "maxSyncReplicas",
+    "certificates.serverCASecret",
+    "certificates.serverTLSSecret",
+    "certificates.clientCASecret",
+    "certificates.replicationTLSSecret",
+];
+/// Values of `synchronous_commit` with which a commit waits until the standby has it on disk.
+const WAITING_COMMITS: [&str; 5] = ["on", "true", "yes", "1", "remote_apply"];
+
+/// Checks `spec.data` and the `Cluster` that it names.
+pub(super) fn check_data(spec: &WorkloadSpec) -> Result<(), Refusal> {
+    let Some(data) = &spec.data else { return Ok(()) };
+    if spec.mode != (Mode::Exclusive { fence: FenceLevel::Data }) {
+        return Err(invalid("spec.mode", phrase::data_needs_fence()));
+    }
+    if spec.standby.is_none() {
+        return Err(invalid("spec.standby", phrase::data_needs_standby()));
+    }
+    form::number("spec.data.wait", data.wait.into(), 0, MAX_DATA_WAIT.into())?;
+    let no_cluster = || form::wrong("spec.data.postgres", &data.postgres, phrase::name_of_database());
+    let authority = data.authority().ok_or_else(no_cluster)?;
+    if !spec.secrets.contains(&authority) {
+        return Err(invalid("spec.secrets", phrase::data_needs_authority(authority)));
+    }
+    // A workload with secrets is created without manifests, and gets them after its secrets.
+    let mut found = spec.manifests.is_empty();
+    for (number, manifest) in spec.manifests.iter().enumerate() {
+        let (field, manifest) = (format!("spec.manifests[{number}]"), manifest.to_value());
+        let items = manifest["items"].as_array().filter(|_| manifest["kind"] == "List").into_iter().flatten();
+        let items = items.enumerate().map(|(number, item)| (format!("{field}.items[{number}]"), item));
+        for (field, cluster) in items.chain([(field.clone(), &manifest)]).filter(|(_, one)| data.is_cluster(one)) {
+            check_cluster(&field, &cluster["spec"], spec.rpo == 0)?;
+            found = true;
+        }
+    }
+    if found { Ok(()) } else { Err(no_cluster()) }
+}
+
+fn check_cluster(field: &str, spec: &Value, synchronous: bool) -> Result<(), Refusal> {
+    for path in RESERVED {
+        let value = path.split('.').fold(spec, |value, name| &value[name]);
+        if !value.is_null() && *value != 0 {
+            return Err(invalid(&format!("{field}.spec.{path}"), phrase::set_by_agents()));
+        }
+    }
+    // PostgreSQL ignores the case of names and values.
+    let parameters = spec["postgresql"]["parameters"].as_object().into_iter().flatten();
+    for (name, value) in parameters.filter(|(name, _)| synchronous && name.eq_ignore_ascii_case("synchronous_commit")) {
+        let value = value.as_str().map_or_else(|| value.to_string(), str::to_ascii_lowercase);
+        if !WAITING_COMMITS.contains(&value.as_str()) {
+            let field = format!("{field}.spec.postgresql.parameters.{name}");
+            return Err(form::wrong(&field, &value, phrase::waiting_commit()));
+        }
+    }
+    Ok(())
+}

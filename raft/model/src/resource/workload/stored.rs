@@ -1,0 +1,109 @@
+//! The two forms of a [`WorkloadSpec`]: JSON, and the binary form of snapshots and of the state's hash.
+//!
+//! The binary form has no names of fields, so it cannot get optional ones. A workload with `data` or `names` stores them in
+//! a third variant of its mode. All other workloads keep their bytes.
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+
+use super::{FailoverAuthority, FenceLevel, Mode, Standby, WorkloadSpec};
+use crate::document::Document;
+use crate::id::SecretName;
+use crate::resource::{Data, Maintenance, Requirements, ServedName};
+
+#[derive(Serialize, Deserialize)]
+enum StoredMode<'a> {
+    Exclusive(FenceLevel),
+    Parallel(u8),
+    Served(Mode, Cow<'a, Option<Data>>, Cow<'a, [ServedName]>),
+}
+
+#[derive(Serialize, Deserialize)]
+struct Stored<'a> {
+    requirements: Cow<'a, Requirements>,
+    mode: StoredMode<'a>,
+    standby: Option<Standby>,
+    priority: u16,
+    stop_budget: u32,
+    rto: u32,
+    rpo: u32,
+    failover: FailoverAuthority,
+    maintenance: Cow<'a, Maintenance>,
+    secrets: Cow<'a, BTreeSet<SecretName>>,
+    sealed_manifests: Cow<'a, BTreeSet<SecretName>>,
+    manifests: Cow<'a, [Document]>,
+}
+
+impl Serialize for WorkloadSpec {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() {
+            return Self::serialize(self, serializer);
+        }
+        let mode = match self.mode {
+            _ if self.has_data_or_names() => {
+                StoredMode::Served(self.mode.clone(), Cow::Borrowed(&self.data), Cow::Borrowed(&self.names))
+            }
+            Mode::Exclusive { fence } => StoredMode::Exclusive(fence),
+            Mode::Parallel { copies } => StoredMode::Parallel(copies),
+        };
+        let stored = Stored {
+            requirements: Cow::Borrowed(&self.requirements),
+            mode,
+            standby: self.standby,
+            priority: self.priority,
+            stop_budget: self.stop_budget,
+            rto: self.rto,
+            rpo: self.rpo,
+            failover: self.failover,
+            maintenance: Cow::Borrowed(&self.maintenance),
+            secrets: Cow::Borrowed(&self.secrets),
+            sealed_manifests: Cow::Borrowed(&self.sealed_manifests),
+            manifests: Cow::Borrowed(&self.manifests),
+        };
+        stored.serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for WorkloadSpec {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        if deserializer.is_human_readable() {
+            return Self::deserialize(deserializer);
+        }
+        let stored = Stored::deserialize(deserializer)?;
+        let (mode, data, names) = match stored.mode {
+            StoredMode::Exclusive(fence) => (Mode::Exclusive { fence }, None, Vec::new()),
+            StoredMode::Parallel(copies) => (Mode::Parallel { copies }, None, Vec::new()),
+            StoredMode::Served(mode, data, names) => (mode, data.into_owned(), names.into_owned()),
+        };
+        Ok(Self {
+            requirements: stored.requirements.into_owned(),
+            mode,
+            standby: stored.standby,
+            priority: stored.priority,
+            stop_budget: stored.stop_budget,
+            rto: stored.rto,
+            rpo: stored.rpo,
+            failover: stored.failover,
+            data,
+            names,
+            maintenance: stored.maintenance.into_owned(),
+            secrets: stored.secrets.into_owned(),
+            sealed_manifests: stored.sealed_manifests.into_owned(),
+            manifests: stored.manifests.into_owned(),
+        })
+    }
+}
+
+// Earlier releases refuse the fields `data` and `names`, even if they are empty. All replicas must give the same answer, so
+// these two functions refuse empty values.
+
+pub(super) fn some_data<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Data>, D::Error> {
+    Data::deserialize(deserializer).map(Some)
+}
+
+pub(super) fn some_names<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<ServedName>, D::Error> {
+    let names = Vec::deserialize(deserializer)?;
+    if names.is_empty() { Err(de::Error::custom("names must not be empty; leave the field out")) } else { Ok(names) }
+}

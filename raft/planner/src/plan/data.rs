@@ -1,0 +1,47 @@
+//! Limits the places of a workload whose database is replicated: it runs only where its rows are (architecture/data.md).
+
+use verbund_model::ClusterName;
+use verbund_model::resource::{Cause, Millis, Replication, Waiting};
+
+use super::draft::Draft;
+
+impl Draft<'_, '_> {
+    /// Returns true if the workload may move to a cluster. A planned move may go to a standby that still lacks some rows,
+    /// because the new primary waits for them.
+    pub(super) fn may_go_to(&self, cluster: &ClusterName) -> bool {
+        self.may_start_at(cluster) || self.replication.and_then(Replication::follower) == Some(cluster)
+    }
+
+    /// Returns true if a cluster has every acknowledged row or will get it, or if a person has accepted the loss.
+    pub(super) fn may_start_at(&self, cluster: &ClusterName) -> bool {
+        let Some(replication) = self.replication else { return true };
+        let ordered = self.request.cause == Cause::Failover && replication.complete_until(cluster).is_some();
+        let allowed =
+            [Some(&replication.primary), replication.current(), replication.heir(), replication.loss_accepted.as_ref()];
+        ordered || allowed.contains(&Some(cluster))
+    }
+
+    /// Returns true if the copy at `old` cannot commit once the standby at `new` is promoted, and nobody should wait for it
+    /// to stop. A planned move does wait, because it keeps the old database.
+    pub(super) fn is_fenced_by_standby(&self, old: &ClusterName, new: Option<&ClusterName>) -> bool {
+        let waits_for_new = |replication: &Replication| {
+            replication.primary == *old && replication.current().is_some_and(|standby| Some(standby) == new)
+        };
+        self.replication.is_some_and(waits_for_new) && (self.is_lost(old) || self.request.cause == Cause::Failover)
+    }
+
+    /// Returns true if a standby has every acknowledged row, and can run the workload now.
+    pub(super) fn has_current_standby(&self) -> bool {
+        self.replication.and_then(Replication::current).is_some_and(|standby| self.unfit(standby, &[]).is_none())
+    }
+
+    /// Returns the time until which the workload waits for its lost copy (`data.wait`), unless it has passed.
+    pub(super) fn waits_until(&self) -> Option<Millis> {
+        let now = self.request.now;
+        let until = match self.waited() {
+            Some(Waiting::Return { until }) => *until,
+            _ => now.saturating_add(Millis::from(self.demand.data_wait?) * 1_000),
+        };
+        (now < until).then_some(until)
+    }
+}
