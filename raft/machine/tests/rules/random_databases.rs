@@ -11,7 +11,7 @@ use crate::databases::{CLUSTERS, Scene, site_of};
 use crate::support::build::name;
 use crate::support::random::Random;
 
-const STEPS: usize = 150;
+const STEPS: usize = 400;
 
 /// A site with its agent and its database.
 #[derive(Default)]
