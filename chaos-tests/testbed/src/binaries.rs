@@ -11,11 +11,13 @@ pub(crate) const CNI: &str = "/usr/lib/cni";
 /// Programs that must be on the path.
 const TOOLS: [&str; 7] = ["containerd", "containerd-shim-runc-v2", "ctr", "runc", "nft", "ip", "nsenter"];
 /// The sources from which `.ci/postgres` builds, in the order in which it hashes them.
-const ADDITIONS: [&str; 4] = [
+const ADDITIONS: [&str; 6] = [
     include_str!("../postgres/go.mod"),
     include_str!("../postgres/go.sum"),
     include_str!("../postgres/coredns/main.go"),
     include_str!("../postgres/web/main.go"),
+    include_str!("../postgres/oldest/go.mod"),
+    include_str!("../postgres/oldest/go.sum"),
 ];
 
 /// A version of Kubernetes that `.ci/kubernetes` builds.
@@ -142,6 +144,13 @@ mod tests {
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.ci/postgres");
         let said = crate::command::run(Command::new(script).arg("where")).unwrap();
         assert_eq!(Path::new(said.trim()), cached("postgres", &ADDITIONS).unwrap());
+    }
+
+    #[test]
+    fn kube_proxy_has_the_version_of_its_cluster() {
+        for (kubernetes, module) in [(Kubernetes::Newest, ADDITIONS[0]), (Kubernetes::Oldest, ADDITIONS[4])] {
+            assert!(module.contains(&format!("k8s.io/kubernetes {}", kubernetes.version())), "{kubernetes:?}");
+        }
     }
 
     #[test]

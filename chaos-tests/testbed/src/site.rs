@@ -249,6 +249,8 @@ impl Site {
     /// time; the message ends with its log.
     pub(crate) async fn boot(&self) -> Result<()> {
         fs::create_dir_all(self.layout.run())?;
+        // After a power failure that another process caused, the state still lists the components that have ended.
+        self.processes().retain(|_, process| process.is_alive());
         for component in [Component::Etcd, Component::Containerd, Component::ApiServer] {
             self.ensure_started(component)?;
         }

@@ -18,12 +18,13 @@ kind: Pod
 metadata: {name: recycler, namespace: default}
 spec:
   restartPolicy: Never
+  automountServiceAccountToken: false
   volumes: [{name: volume, hostPath: {path: /nowhere}}]
   containers:
   - name: recycler
     image: verbund.de/testbed/busybox:1
     imagePullPolicy: Never
-    command: [find, /volume, -mindepth, '1', -delete]
+    command: [find, /volume, -mindepth, '1', -maxdepth, '1', -exec, rm, -rf, '{}', +]
     volumeMounts: [{name: volume, mountPath: /volume}]
 ";
 

@@ -6,7 +6,7 @@ use std::io::Write as _;
 use anyhow::{Context as _, Result};
 
 use super::Site;
-use crate::binaries::{addition, on_path};
+use crate::binaries::{Kubernetes, addition, on_path};
 use crate::cluster::Component;
 use crate::image::{Image, ImageFile};
 
@@ -18,7 +18,11 @@ impl Site {
     /// Starts kube-proxy and a name server, and waits until they run. They also start again after a power failure. Only pods that
     /// are created afterwards use the name server. Fails unless `.ci/postgres` has built the programs.
     pub async fn start_services(&self) -> Result<()> {
-        self.load(&image()?).await?;
+        let (proxy, gates) = match self.layout.kubernetes() {
+            Kubernetes::Newest => ("bin/kube-proxy-newest", ""),
+            Kubernetes::Oldest => ("bin/kube-proxy-oldest", "NFTablesProxyMode=true"),
+        };
+        self.load(&image(proxy)?).await?;
         let name_server = self.layout.name_server().to_string();
         let configuration = self.layout.path("kubelet/config.yaml");
         if !fs::read_to_string(&configuration)?.contains("clusterDNS") {
@@ -27,7 +31,7 @@ impl Site {
             self.start(Component::Kubelet)?;
         }
         let manifests = MANIFESTS.replace("$NAME_SERVER", &name_server).replace("$PODS", &self.layout.pods());
-        self.apply(&manifests.replace("$NODE", self.name())).await?;
+        self.apply(&manifests.replace("$NODE", self.name()).replace("$GATES", gates)).await?;
         self.rolled_out("kube-system", "daemonset/kube-proxy").await?;
         self.rolled_out("kube-system", "deployment/coredns").await
     }
@@ -44,12 +48,11 @@ impl Site {
     }
 }
 
-fn image() -> Result<Image> {
+fn image(proxy: &str) -> Result<Image> {
     let nft = on_path("nft").context("nft is not on the path")?;
     let mut files = ImageFile::program(&nft, "/usr/sbin/nft")?;
     files.push(ImageFile::text("/etc/protocols", PROTOCOLS, 0o644));
-    for name in ["kube-proxy", "coredns"] {
-        files.push(ImageFile::copy(&addition(&format!("bin/{name}"))?, &format!("/usr/bin/{name}"), 0o755));
-    }
+    files.push(ImageFile::copy(&addition(proxy)?, "/usr/bin/kube-proxy", 0o755));
+    files.push(ImageFile::copy(&addition("bin/coredns")?, "/usr/bin/coredns", 0o755));
     Image::with_files("verbund.de/testbed/services:1", files)
 }

@@ -36,6 +36,7 @@ spec:
         command:
         - kube-proxy
         - --proxy-mode=nftables
+        - --feature-gates=$GATES
         - --hostname-override=$NODE
         - --cluster-cidr=$PODS
         # With 0, kube-proxy leaves these kernel settings alone. Some of them belong to the whole machine.
