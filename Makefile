@@ -5,7 +5,7 @@ ifeq ($(shell uname -m),aarch64)
 export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
-.PHONY: help prerequisites build release dist demo test check soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes helm testbed testbed-down demo-kubernetes test-fencing test-restarts test-update test-charts test-clients test-tools screenshots
+.PHONY: help prerequisites build release dist demo test check soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-fencing test-restarts test-update test-charts test-clients test-tools screenshots
 
 help:
 	@echo "make demo           run three sites on this machine, until Ctrl-C"
@@ -13,7 +13,7 @@ help:
 	@echo "make soak           run randomised tests with many more cases, ROUNDS=10 times; takes hours"
 	@echo "make check          run what CI runs: format, lints, dependencies, purity, tests"
 	@echo "make bench          measure the planner, and compare with etcd; prints tables and the path of a JSON list"
-	@echo "make bench-failover measure the time from the loss of a site until its workloads run elsewhere"
+	@echo "make bench-failover measure the time from the loss of a site until its workloads run and answer elsewhere"
 	@echo "make bench-exclusion measure how fast all sites close their connections to an excluded member"
 	@echo "make bench-page     measure each page of verbund ui with 1,000 workloads on 100 clusters"
 	@echo "make bench-state    measure a daemon with a state of MIB=1024: memory, write latency, restarts"
@@ -24,9 +24,10 @@ help:
 	@echo "make image          build the container image for daemons and agents; prints its path"
 	@echo "make chart          build the Helm chart of the agent; prints its path"
 	@echo "make clean-demo     delete the demo's federation"
-	@echo "make testbed        start SITES=2 sites with real Kubernetes clusters on this machine (root); prints how to use them"
+	@echo "make testbed        start SITES=2 sites with real Kubernetes clusters on this machine (root); POSTGRES=1 adds CloudNativePG"
 	@echo "make testbed-down   stop them"
 	@echo "make demo-kubernetes  run the demo on real Kubernetes clusters (root), until Ctrl-C"
+	@echo "make test-data      test RUNS=10 times that a workload with PostgreSQL survives the loss of its site with all rows (root)"
 	@echo "make test-fencing   test RUNS=10 times that an exclusive workload never runs twice despite faults (root)"
 	@echo "make test-restarts  test TIMES=10 times that restarts of daemons, agents and API servers do not affect workloads (root)"
 	@echo "make test-update    update a federation of the first release site by site, with RATE=200 writes per second"
@@ -69,6 +70,10 @@ clean-demo:
 kubernetes:
 	@[ "$$VERBUND_WITHOUT_ROOT" = 1 ] || .ci/kubernetes
 
+# Services and PostgreSQL for the testbed. Does not need root.
+postgres:
+	@.ci/postgres
+
 # For the chart tests. Does not need root.
 helm:
 	@.ci/helm
@@ -83,16 +88,20 @@ test-tools: prerequisites
 	$(together) --bin verbund --example certificates
 	@programs=$$(.ci/tools where) && $$programs/python/bin/python chaos-tests/tools $(CARGO_TARGET_DIR)/debug/verbund $$programs $(PARTS)
 
-testbed: prerequisites kubernetes
+testbed: prerequisites kubernetes $(if $(POSTGRES),postgres)
 	$(together) --bin verbund-testbed
-	@$(CARGO_TARGET_DIR)/debug/verbund-testbed up --sites $(or $(SITES),2)
+	@$(CARGO_TARGET_DIR)/debug/verbund-testbed up --sites $(or $(SITES),2) $(if $(POSTGRES),--postgres)
 
 testbed-down:
 	@$(CARGO_TARGET_DIR)/debug/verbund-testbed down --all
 
-demo-kubernetes: prerequisites kubernetes
+demo-kubernetes: prerequisites kubernetes postgres
 	$(together) --bin verbund --bin verbund-demo-kubernetes --bin verbund-testbed
 	$(CARGO_TARGET_DIR)/debug/verbund-demo-kubernetes
+
+test-data: prerequisites kubernetes postgres
+	$(together) --bin verbund --bin verbund-test-data --bin verbund-testbed
+	$(CARGO_TARGET_DIR)/debug/verbund-test-data --runs $(or $(RUNS),10) $(if $(ONLY),--only $(ONLY))
 
 test-fencing: prerequisites kubernetes
 	$(together) --bin verbund --bin verbund-test-fencing
@@ -139,7 +148,7 @@ bench: dist
 	cargo build --locked --release --workspace --bin verbund-bench
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund .ci/bench
 
-bench-failover: release kubernetes
+bench-failover: release kubernetes postgres
 	cargo build --locked --release --workspace --bin verbund-bench-failover
 	$(together) --bin verbund-bench-failover-sites
 	VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench-failover \

@@ -39,7 +39,7 @@ pub mod traffic;
 
 pub use author::{Author, Session};
 pub use browser::{Browser, Ui};
-pub use cli::UserCli;
+pub use cli::{Said, UserCli};
 pub use cluster::Cluster;
 pub use federation::{Federation, Settings};
 pub use helm::helm;

@@ -268,6 +268,24 @@ impl Federation {
         }
     }
 
+    /// Returns shell commands that define the aliases `verbund`, `testbed`, and `kubectl-SITE` for each cluster.
+    pub fn access(&self) -> Result<String> {
+        let (cli, directory) = (self.cli(), self.testbed.directory());
+        let mut lines = format!(
+            "  alias verbund='HOME={} VERBUND_PASSPHRASE_SOURCE=file:{} {}'\n  alias testbed='{} --directory {}'\n",
+            cli.path("").display(),
+            cli.passphrase_file().display(),
+            cli.command(&[]).get_program().to_string_lossy(),
+            std::env::current_exe()?.with_file_name("verbund-testbed").display(),
+            directory.display(),
+        );
+        for site in self.clusters.iter().flatten() {
+            let (name, kubectl, kubeconfig) = (site.name(), site.kubectl_path(), site.kubeconfig());
+            lines += &format!("  alias kubectl-{name}='{} --kubeconfig {}'\n", kubectl.display(), kubeconfig.display());
+        }
+        Ok(lines)
+    }
+
     /// Returns the current lease and margin, in milliseconds.
     pub fn timings(&self) -> Result<(u64, u64)> {
         let shown = self.cli().json(&["--context", COORDINATOR, "timings", "show"])?;

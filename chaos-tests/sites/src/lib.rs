@@ -11,13 +11,14 @@
 //! ```
 //!
 //! Daemons, agents and command line come from the kit. [`Federation::up`] starts a federation. [`Sink`] accepts every write, and
-//! records who wrote for how long. [`overlaps`] finds copies of a workload that wrote at the same time. The fencing test, the
-//! test of charts, the failover benchmark and the demo on real clusters are programs of this crate.
+//! records who wrote for how long. [`overlaps`] finds copies of a workload that wrote at the same time. The tests of fencing,
+//! charts and [`data`], the failover benchmark and the demo on real clusters are programs of this crate.
 //!
 //! **Never in this crate**: anything that a daemon or an agent needs to run, or a sink that refuses a write. If something
 //! forbidden happens, the sink must see it.
 
 pub mod charts;
+pub mod data;
 pub mod failover;
 mod federation;
 pub mod fencing;

@@ -9,7 +9,7 @@
 //! | `nextcloud` | **not Nextcloud**, which Debian does not have: busybox's web server, which logs its starts there |
 //! | `zammad/zammad` | **not Zammad** either: the same, under the names of the commands that the chart runs |
 //!
-//! The testbed has neither a name service nor Services, so no pod can contact another one.
+//! This test starts neither a name server nor kube-proxy, so no pod can contact another one.
 
 use std::path::{Path, PathBuf};
 

@@ -1,7 +1,7 @@
 //! Measures how long a workload is interrupted when its site is lost, on real clusters with real containers: from the loss to the
-//! first write of a container at the fallback.
+//! first write of a container at the fallback, and from the last answer to the next one for a user with PostgreSQL.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -9,6 +9,7 @@ use anyhow::{Context as _, Result, ensure};
 use clap::Parser;
 use serde_json::Value;
 use verbund_kit::bench::{self, Goal, List, Row, median, number, render};
+use verbund_sites::data::{self, Results, Trial};
 use verbund_sites::failover::{Loss, measure};
 use verbund_sites::{Federation, Guards, Mode, Plan, Sample, or_interrupted};
 
@@ -18,7 +19,7 @@ const WORKLOAD: &str = "portal";
 const GOAL: f64 = 5.0;
 const GOAL_LED: f64 = 8.0;
 
-/// Measures the time from the loss of a site until its parallel workload runs elsewhere, on real clusters. Needs root.
+/// Measures the time from the loss of a site until its workloads run and answer elsewhere, on real clusters. Needs root.
 #[derive(Parser)]
 #[command(name = NAME)]
 struct Options {
@@ -51,8 +52,38 @@ async fn main() -> ExitCode {
 async fn run(options: &Options) -> Result<()> {
     let temporary = tempfile::Builder::new().prefix("vbf").tempdir_in("/tmp")?;
     let directory = options.directory.clone().unwrap_or_else(|| temporary.path().to_owned());
+    let cases = containers(&directory.join("c"), options.runs).await?;
+    let results = postgres(&directory.join("p"), options.runs).await?;
+    let mut rows = report(&cases);
+    println!("{}", data::table(&results).trim_end());
+    rows.extend(data::rows(&results));
+    let out = options.list.write(NAME, &rows)?;
+    match &options.with {
+        Some(with) => join(with, &out),
+        None => Ok(()),
+    }
+}
+
+/// Measures the losses for a workload with a database.
+async fn postgres(directory: &Path, runs: u16) -> Result<Results> {
+    println!("starting two clusters with CloudNativePG, and three daemons ...");
+    let mut trial = Trial::prepare(Federation::up(directory, &Plan::of(3, Guards::Real)).await?).await?;
+    let mut results = Results::new();
+    for case in data::Case::LOSSES {
+        for number in 1..=runs {
+            let outcome = case.run(&mut trial).await.with_context(|| format!("PostgreSQL, {case}, run {number}"))?;
+            println!("PostgreSQL, {case}, run {number}: {:.1} s", outcome.gap.unwrap_or_default().as_secs_f64());
+            results.entry(case).or_default().push(outcome);
+        }
+    }
+    trial.federation.testbed.stop().await?;
+    Ok(results)
+}
+
+/// Measures the losses for a parallel workload without data.
+async fn containers(directory: &Path, runs: u16) -> Result<Vec<Case>> {
     println!("starting two clusters and three daemons ...");
-    let mut federation = Federation::up(&directory, &Plan::of(3, Guards::Real)).await?;
+    let mut federation = Federation::up(directory, &Plan::of(3, Guards::Real)).await?;
     let sample = Sample {
         name: WORKLOAD.to_owned(),
         organisation: federation.organisation().to_owned(),
@@ -65,7 +96,7 @@ async fn run(options: &Options) -> Result<()> {
     for loss in Loss::ALL {
         for led in [false, true] {
             let mut case = Case { loss, led, took: Vec::new() };
-            for number in 1..=options.runs {
+            for number in 1..=runs {
                 let took = measure(&mut federation, WORKLOAD, loss, led).await?;
                 println!("{}, run {number}: {:.1} s", case.name(), took.as_secs_f64());
                 case.took.push(took);
@@ -74,12 +105,7 @@ async fn run(options: &Options) -> Result<()> {
         }
     }
     federation.testbed.stop().await?;
-    let rows = report(&cases);
-    let out = options.list.write(NAME, &rows)?;
-    match &options.with {
-        Some(with) => join(with, &out),
-        None => Ok(()),
-    }
+    Ok(cases)
 }
 
 impl Case {
@@ -123,8 +149,8 @@ fn report(cases: &[Case]) -> Vec<Row> {
 }
 
 /// Puts the rows of another list before those in `out`, and prints its path again as the last line.
-fn join(with: &std::path::Path, out: &std::path::Path) -> Result<()> {
-    let read = |path: &std::path::Path| -> Result<Vec<Value>> {
+fn join(with: &Path, out: &Path) -> Result<()> {
+    let read = |path: &Path| -> Result<Vec<Value>> {
         let text = std::fs::read_to_string(path).with_context(|| format!("reading {}", path.display()))?;
         serde_json::from_str(&text).with_context(|| format!("{} is not a list of rows", path.display()))
     };

@@ -1,5 +1,5 @@
-//! A demo on real clusters: two sites with Kubernetes and a third that votes, a Fachverfahren with a fallback, and the commands
-//! to lose its site. Shows where the Fachverfahren runs, until Ctrl-C.
+//! A demo on real clusters: two sites with Kubernetes and a third that votes, two Fachverfahren with a fallback, and the
+//! commands to lose their site. One of them has a database. Shows where they run and whether rows are missing, until Ctrl-C.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -8,12 +8,15 @@ use std::time::Duration;
 
 use anyhow::Result;
 use clap::Parser;
+use verbund_sites::data::{self, Case, Trial};
 use verbund_sites::{Federation, Guards, Mode, Plan, Sample, Writing};
 
-/// Name of the Fachverfahren.
+/// Name of the Fachverfahren without a database.
 const NAME: &str = "melderegister";
 /// Pause between two updates of the output.
 const LOOK: Duration = Duration::from_millis(100);
+/// Shortest time without an answer that the output shows.
+const PAUSE: Duration = Duration::from_secs(1);
 
 /// A federation with real Kubernetes clusters on this machine. Needs root.
 #[derive(Parser)]
@@ -40,76 +43,88 @@ async fn main() -> ExitCode {
 }
 
 async fn run(options: &Options) -> Result<()> {
-    println!("1. Two sites start, each with a Kubernetes cluster of its own, and a third that votes");
-    let plan = Plan::of(3, Guards::Real);
-    let up = Federation::up(&options.directory, &plan);
-    let mut federation = tokio::select! {
-        up = up => up?,
+    let mut trial = tokio::select! {
+        trial = start(options) => trial?,
         _ = tokio::signal::ctrl_c() => return Ok(()),
     };
-    println!("2. A Fachverfahren that may never run twice is applied, with a fallback at least 200 km away");
-    let sample = Sample {
-        name: NAME.to_owned(),
-        organisation: federation.organisation().to_owned(),
-        mode: Mode::Exclusive("guard"),
-        stop_budget: 1_000,
-        sink: federation.sink.address(),
+    next(&trial.federation)?;
+    let shown = async { if options.once { lose(&mut trial).await } else { follow(&trial).await } };
+    let ended = tokio::select! {
+        ended = shown => ended,
+        _ = tokio::signal::ctrl_c() => Ok(()),
     };
-    let shown = async {
-        federation.deploy(&sample).await?;
-        print!("{}", federation.cli().run(&["--context", "mitte", "get", "placements", NAME])?);
-        anyhow::Ok(())
-    };
-    tokio::select! {
-        shown = shown => shown?,
-        _ = tokio::signal::ctrl_c() => return federation.testbed.stop().await,
-    }
-    next(options, &federation)?;
-    let ended = if options.once { lose(&mut federation).await } else { follow(&federation).await };
     println!("\nstopping everything that was started here");
-    federation.testbed.stop().await?;
+    trial.federation.testbed.stop().await?;
     ended
 }
 
+async fn start(options: &Options) -> Result<Trial> {
+    println!("1. Two sites start, each with a Kubernetes cluster of its own, and a third that votes");
+    let federation = Federation::up(&options.directory, &Plan::of(3, Guards::Real)).await?;
+    let mut trial = Trial::prepare(federation).await?;
+    println!("2. A Fachverfahren that may never run twice is applied, with a fallback at least 200 km away");
+    let sample = Sample {
+        name: NAME.to_owned(),
+        organisation: trial.federation.organisation().to_owned(),
+        mode: Mode::Exclusive("guard"),
+        stop_budget: 1_000,
+        sink: trial.federation.sink.address(),
+    };
+    trial.federation.deploy(&sample).await?;
+    println!("3. A second one has a PostgreSQL database, which the other site copies; this takes about two minutes");
+    trial.deploy().await?;
+    print!("{}{}", trial.run(&["get", "placements"])?, trial.run(&["get", "replications"])?);
+    Ok(trial)
+}
+
 /// Prints commands to try.
-fn next(options: &Options, federation: &Federation) -> Result<()> {
-    let program = std::env::current_exe()?.with_file_name("verbund-testbed");
-    let (testbed, directory) = (program.display(), options.directory.display());
-    let command = federation.cli().command(&[]);
-    let verbund = format!(
-        "HOME={} VERBUND_PASSPHRASE_SOURCE=file:{} {}",
-        federation.cli().path("").display(),
-        federation.cli().passphrase_file().display(),
-        command.get_program().to_string_lossy(),
-    );
-    println!("\nIt runs. In another terminal, as root:");
-    println!("  alias verbund='{verbund}' testbed='{testbed} --directory {directory}'");
+fn next(federation: &Federation) -> Result<()> {
+    println!("\nBoth run. In another terminal, as root:\n{}", federation.access()?.trim_end());
     println!("  verbund --context sued why {NAME}              # why it runs there");
     println!("  verbund --context mitte drill {NAME}           # practise its failover, with a report");
+    println!("  verbund --context sued get replications                # whether the standby has every row");
     for site in federation.kit.sites.iter().filter(|site| !site.clusters.is_empty()) {
         let name = &site.name;
         println!("  testbed cut-off {name:<6} # cut {name} off from all others; the output below shows the effect");
     }
     println!("  testbed heal              # mend it");
-    println!("  KUBECONFIG={} kubectl get pods -A", federation.cluster(0)?.kubeconfig().display());
-    println!("Ctrl-C stops everything.\n\nWriters at the sink, which accepts all of them:");
+    println!("  kubectl-mitte get pods -A");
+    println!("Ctrl-C stops everything.\n");
+    println!("{NAME} writes to a sink that accepts everybody. A client sends {} ten rows a second.", data::NAME);
     Ok(())
 }
 
-/// Prints when containers start and stop writing, until Ctrl-C.
-async fn follow(federation: &Federation) -> Result<()> {
-    let mut told = BTreeSet::new();
+/// Prints when containers start and stop writing, and when the database answers again after a pause.
+async fn follow(trial: &Trial) -> Result<()> {
+    let (mut told, mut last) = (BTreeSet::new(), trial.client.rows().len().saturating_sub(1));
     loop {
-        tell(&federation.sink.writings(), &mut told);
-        tokio::select! {
-            () = tokio::time::sleep(LOOK) => {}
-            _ = tokio::signal::ctrl_c() => return Ok(()),
+        tell(&trial.federation.sink.writings(), &mut told);
+        let rows = trial.client.rows();
+        for pair in rows[last..].windows(2) {
+            let gap = pair[1].answered - pair[0].answered;
+            if gap > PAUSE || pair[0].member != pair[1].member {
+                let (at, site) = (trial.federation.sink.now().as_secs_f64(), trial.federation.name(pair[1].member));
+                println!(
+                    "  {at:>7.1} s  {}: {site} answers after {:.1} s without an answer",
+                    data::NAME,
+                    gap.as_secs_f64()
+                );
+                let missing = trial.missing(pair[1].member).await?.len();
+                println!("             its database lacks {missing} of {} acknowledged rows", rows.len());
+            }
         }
+        last = rows.len().saturating_sub(1);
+        tokio::time::sleep(LOOK).await;
     }
 }
 
-/// Isolates the site of the Fachverfahren, and waits until it runs at the other site.
-async fn lose(federation: &mut Federation) -> Result<()> {
+/// Cuts off the site of each Fachverfahren in turn, and waits until it runs at the other site.
+async fn lose(trial: &mut Trial) -> Result<()> {
+    println!("\nThe site of {} is cut off from all others, and then returns", data::NAME);
+    let outcome = Case::LinkCut.run(trial).await?;
+    let gap = outcome.gap.unwrap_or_default().as_secs_f64();
+    println!("The other site answered after {gap:.1} s. Both sites have all {} acknowledged rows.\n", outcome.found);
+    let federation = &mut trial.federation;
     let victim = federation.settled(NAME).await?;
     let (name, begin) = (federation.name(victim).to_owned(), federation.sink.now());
     println!("{name} is cut off from all others");
@@ -127,12 +142,12 @@ fn tell(writings: &[Writing], told: &mut BTreeSet<(usize, bool)>) {
     for (number, writing) in writings.iter().enumerate() {
         let Writing { cluster, epoch, first, .. } = writing;
         if told.insert((number, false)) {
-            println!("  {:>7.1} s  {cluster}, epoch {epoch}: writes", first.as_secs_f64());
+            println!("  {:>7.1} s  {NAME}: {cluster}, epoch {epoch}: writes", first.as_secs_f64());
         }
         if let Some(ended) = writing.ended
             && told.insert((number, true))
         {
-            println!("  {:>7.1} s  {cluster}, epoch {epoch}: has ended", ended.as_secs_f64());
+            println!("  {:>7.1} s  {NAME}: {cluster}, epoch {epoch}: has ended", ended.as_secs_f64());
         }
     }
 }

@@ -1,0 +1,91 @@
+//! Tests on real clusters that a workload with PostgreSQL loses no acknowledged row, and measures how long its users wait.
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use anyhow::{Context as _, Result, ensure};
+use clap::{Parser, ValueEnum as _};
+use verbund_kit::bench;
+use verbund_sites::data::{Case, Outcome, Results, Trial, rows, table};
+use verbund_sites::{Federation, Guards, Plan, or_interrupted};
+
+const NAME: &str = "verbund-test-data";
+
+/// Tests that a workload with PostgreSQL survives the loss of its site with all rows. Needs root.
+#[derive(Parser)]
+#[command(name = NAME)]
+struct Options {
+    /// Number of runs of the three losses and of the planned move. The other cases run once.
+    #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    runs: u16,
+    /// Runs only these cases, separated by commas.
+    #[arg(long, value_name = "CASE", value_delimiter = ',')]
+    only: Vec<Case>,
+    /// Directory for the sites' data and logs. Its path must be short [default: a temporary directory].
+    #[arg(long)]
+    directory: Option<PathBuf>,
+    /// Keeps the federation running after a failure until Ctrl-C, and prints how to reach it.
+    #[arg(long)]
+    keep: bool,
+}
+
+#[tokio::main]
+async fn main() -> ExitCode {
+    bench::ended(NAME, or_interrupted(run(&Options::parse())).await)
+}
+
+async fn run(options: &Options) -> Result<()> {
+    let mut temporary = tempfile::Builder::new().prefix("vtd").tempdir_in("/tmp")?;
+    let directory = options.directory.clone().unwrap_or_else(|| temporary.path().to_owned());
+    println!("starting two clusters and three daemons in {} ...", directory.display());
+    // Fence level `data` does not use the guard.
+    let federation = Federation::up(&directory, &Plan::of(3, Guards::LeftOut)).await?;
+    let mut trial = Trial::prepare(federation).await?;
+    let mut results = Results::new();
+    let ended = run_cases(options, &mut trial, &mut results).await;
+    println!("{}", table(&results).trim_end());
+    if let Err(error) = &ended {
+        temporary.disable_cleanup(options.directory.is_none());
+        match trial.save_logs().await {
+            Ok(()) => println!("\nThe logs are in {}/*/logs.", directory.display()),
+            Err(error) => println!("\ncannot save the logs: {error:#}"),
+        }
+        if options.keep {
+            println!(
+                "FAILED: {error:#}\n\nThe federation keeps running until Ctrl-C (process {}):",
+                std::process::id()
+            );
+            print!("{}", trial.federation.access()?);
+            std::future::pending::<()>().await;
+        }
+    }
+    trial.federation.testbed.stop().await?;
+    ended?;
+    ensure!(rows(&results).iter().all(|row| row.met != Some(false)), "no row was lost, but a gap missed its goal");
+    Ok(())
+}
+
+async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) -> Result<()> {
+    for &case in Case::value_variants().iter().filter(|case| options.only.is_empty() || options.only.contains(case)) {
+        for number in 1..=if case.has_goal() { options.runs } else { 1 } {
+            let outcome = case.run(trial).await.with_context(|| format!("{case}, run {number}"))?;
+            println!("{case}, run {number}: {}", summary(&outcome));
+            if number == 1 {
+                outcome.reported.lines().for_each(|line| println!("    {line}"));
+            }
+            results.entry(case).or_default().push(outcome);
+        }
+    }
+    Ok(())
+}
+
+fn summary(outcome: &Outcome) -> String {
+    let parts = [
+        outcome.gap.map(|gap| format!("{:.1} s without an answer", gap.as_secs_f64())),
+        outcome.led.then(|| "the lost site led".to_owned()),
+        outcome.recovery.map(|recovery| format!("standby current after {:.0} s", recovery.as_secs_f64())),
+        (outcome.lost > 0).then(|| format!("{} rows lost on purpose", outcome.lost)),
+        Some(format!("{} rows found at both sites", outcome.found)),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,124 @@
+//! The cases, and the steps before and after each of them.
+
+use std::fmt;
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use clap::ValueEnum;
+
+use super::trial::Trial;
+use super::{faults, history, refusals};
+use crate::failover::Loss;
+
+/// A fault or an action of a user. The cases run in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub enum Case {
+    /// The clusters lack CloudNativePG, and `apply` refuses the workload.
+    NoOperator,
+    /// The active site is cut off, but keeps running.
+    LinkCut,
+    /// All processes of the active site are killed.
+    PowerOff,
+    /// The agent of the active site is killed, then the site is cut off.
+    AgentKilled,
+    /// A planned move, which must not copy the database.
+    Move,
+    /// The standby's site is cut off.
+    StandbyLost,
+    /// The databases cannot reach each other, but the daemons can.
+    ReplicationBroken,
+    /// The replication breaks, and 30 s later the active site is lost. A person accepts the loss of rows.
+    StandbyBehind,
+    /// The standby's site is lost, then the active one. The standby returns first, and waits.
+    BothLost,
+    /// The standby needs WAL that the primary no longer has.
+    WalGone,
+    /// The primary's pod is deleted in a database with two instances.
+    PodLost,
+    /// `apply` refuses settings that could lose rows.
+    UnsafeSettings,
+    /// Control: `synchronous` is removed by hand at the lost site. The checker must find missing rows.
+    WithoutRule2,
+    /// Control: one write makes the lost site a replica and removes `synchronous`. The checker must find missing rows.
+    WithoutRule4,
+}
+
+/// The result of one run.
+#[derive(Clone, Debug, Default)]
+pub struct Outcome {
+    /// Longest time without an acknowledged row. `None` if the case does not measure it.
+    pub gap: Option<Duration>,
+    /// Time from the end of the fault until the standby had every row again.
+    pub recovery: Option<Duration>,
+    /// Number of acknowledged rows that were found at both sites afterwards, including those of earlier runs.
+    pub found: usize,
+    /// Number of acknowledged rows that this run lost, as its case intends.
+    pub lost: usize,
+    /// True if the lost site had the leader.
+    pub led: bool,
+    /// Output of Verbund during the fault.
+    pub reported: String,
+}
+
+impl fmt::Display for Case {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.to_possible_value().ok_or(fmt::Error)?.get_name())
+    }
+}
+
+impl Case {
+    /// The cases in which the active site is lost, and the workload fails over by itself.
+    pub const LOSSES: [Self; 3] = [Self::LinkCut, Self::PowerOff, Self::AgentKilled];
+
+    #[must_use]
+    pub const fn loss(self) -> Option<Loss> {
+        match self {
+            Self::LinkCut => Some(Loss::LinkCut),
+            Self::PowerOff => Some(Loss::PowerOff),
+            Self::AgentKilled => Some(Loss::AgentKilledThenCut),
+            _ => None,
+        }
+    }
+
+    /// Returns true if the gap of this case has a goal. Only these cases are repeated.
+    #[must_use]
+    pub const fn has_goal(self) -> bool {
+        self.loss().is_some() || matches!(self, Self::Move)
+    }
+
+    /// Runs the case once, repairs everything, and checks all rows. Fails if an acknowledged row is missing, or if Verbund does
+    /// not behave as the case expects.
+    pub async fn run(self, trial: &mut Trial) -> Result<Outcome> {
+        if self == Self::NoOperator {
+            return refusals::no_operator(trial);
+        }
+        trial.deploy().await?;
+        trial.federation.kit.forget_losses()?;
+        let roles = trial.settled().await.context("before the case")?;
+        let mut outcome = match self {
+            Self::LinkCut => faults::lose_active(trial, roles, Loss::LinkCut).await,
+            Self::PowerOff => faults::lose_active(trial, roles, Loss::PowerOff).await,
+            Self::AgentKilled => faults::lose_active(trial, roles, Loss::AgentKilledThenCut).await,
+            Self::Move => faults::planned_move(trial, roles).await,
+            Self::StandbyLost => faults::lose_standby(trial, roles).await,
+            Self::ReplicationBroken => faults::break_replication(trial, roles).await,
+            Self::StandbyBehind => faults::standby_behind(trial, roles).await,
+            Self::BothLost => faults::lose_both(trial, roles).await,
+            Self::WalGone => faults::remove_wal(trial, roles).await,
+            Self::PodLost => faults::lose_pod(trial, roles).await,
+            Self::NoOperator | Self::UnsafeSettings => refusals::unsafe_settings(trial),
+            Self::WithoutRule2 => faults::without_rule_2(trial, roles).await,
+            Self::WithoutRule4 => faults::without_rule_4(trial, roles).await,
+        }?;
+        let roles = trial.settled().await.context("after the case")?;
+        outcome.found = trial.check(roles).await?;
+        Ok(outcome)
+    }
+}
+
+impl Trial {
+    /// Returns the longest time without an acknowledged row from `begin` until now.
+    pub(super) fn gap_since(&self, begin: Duration) -> Option<Duration> {
+        Some(history::longest_gap(&self.client.rows(), begin, self.client.now()))
+    }
+}

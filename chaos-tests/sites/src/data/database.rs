@@ -1,0 +1,83 @@
+//! The database at one site, as the administrator of its cluster sees it.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Context as _, Result};
+use serde_json::Value;
+use verbund_testbed::Site;
+
+use super::workload::NAME;
+
+const CLUSTER: &str = "clusters.postgresql.cnpg.io/db";
+
+#[derive(Clone, Debug)]
+pub(super) struct Database(pub(super) Site);
+
+impl Database {
+    /// Runs kubectl in the workload's namespace.
+    pub(super) async fn kubectl(&self, arguments: &[&str]) -> Result<String> {
+        self.0.kubectl(&[&["--namespace", NAME, "--request-timeout", "30s"], arguments].concat()).await
+    }
+
+    /// Returns the `Cluster` of CloudNativePG.
+    pub(super) async fn cluster(&self) -> Result<Value> {
+        Ok(serde_json::from_str(&self.kubectl(&["get", CLUSTER, "--output", "json"]).await?)?)
+    }
+
+    /// Changes the `Cluster` in one write, without the agent.
+    pub(super) async fn patch(&self, patch: &Value) -> Result<()> {
+        self.kubectl(&["patch", CLUSTER, "--type", "merge", "--patch", &patch.to_string()]).await.map(drop)
+    }
+
+    /// Returns the name of the pod that is the primary within this site.
+    pub(super) async fn primary_pod(&self) -> Result<String> {
+        let cluster = self.cluster().await?;
+        Ok(cluster["status"]["currentPrimary"].as_str().context("the Cluster has no primary")?.to_owned())
+    }
+
+    /// Runs SQL statements as the superuser, each in its own transaction. Returns their output.
+    pub(super) async fn sql(&self, statements: &[&str]) -> Result<String> {
+        let pod = self.primary_pod().await?;
+        let mut arguments = vec!["exec", &pod, "--container", "postgres", "--", "psql", "-AtX", "--dbname=app"];
+        arguments.push("--set=ON_ERROR_STOP=1");
+        arguments.extend(statements.iter().flat_map(|statement| ["--command", statement]));
+        self.kubectl(&arguments).await
+    }
+
+    /// Returns the numbers of all rows.
+    pub(super) async fn rows(&self) -> Result<BTreeSet<u64>> {
+        let listed = self.sql(&["SELECT number FROM rows"]).await?;
+        listed.lines().map(|line| line.parse().with_context(|| format!("{line:?} is not a number"))).collect()
+    }
+
+    /// Returns the uids of the volume claims. A database that is copied again gets new ones.
+    pub(super) async fn claims(&self) -> Result<BTreeSet<String>> {
+        let listed =
+            self.kubectl(&["get", "persistentvolumeclaims", "--output", "jsonpath={.items[*].metadata.uid}"]).await?;
+        Ok(listed.split_whitespace().map(str::to_owned).collect())
+    }
+
+    /// Returns the names of the pods that have not ended.
+    pub(super) async fn pods(&self) -> Result<Vec<String>> {
+        let running = "--field-selector=status.phase!=Succeeded,status.phase!=Failed";
+        let listed = self.kubectl(&["get", "pods", running, "--output", "jsonpath={.items[*].metadata.name}"]).await?;
+        Ok(listed.split_whitespace().map(str::to_owned).collect())
+    }
+
+    /// Writes objects, events and logs of the database and the operator to the site's logs, which outlive the testbed.
+    pub(super) async fn save_logs(&self) -> Result<()> {
+        let operator = ["logs", "--namespace", "cnpg-system", "deployment/cnpg-controller-manager"];
+        let parts: [(&str, &[&str]); 5] = [
+            ("database.yaml", &["get", CLUSTER, "--output", "yaml", "--show-managed-fields"]),
+            ("objects.txt", &["get", "pods,jobs,persistentvolumeclaims,services,secrets,events", "--output", "wide"]),
+            ("database.log", &["logs", "--selector", "cnpg.io/cluster=db", "--tail=-1", "--prefix"]),
+            ("web.log", &["logs", "--selector", "app=web", "--tail=-1"]),
+            ("operator.log", &operator),
+        ];
+        for (file, arguments) in parts {
+            let text = self.kubectl(arguments).await.unwrap_or_else(|error| format!("{error:#}\n"));
+            std::fs::write(self.0.directory().join("logs").join(file), text)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,65 @@
+//! The checker: compares the rows that the client got acknowledged with the rows in a database.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+/// A row for which the application reported a successful commit. Times count from the start of the client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Acknowledged {
+    pub number: u64,
+    /// The member whose site answered.
+    pub member: usize,
+    pub sent: Duration,
+    pub answered: Duration,
+}
+
+/// Returns the acknowledged rows that `stored` lacks.
+pub(super) fn missing(rows: &[Acknowledged], stored: &BTreeSet<u64>) -> Vec<Acknowledged> {
+    rows.iter().filter(|row| !stored.contains(&row.number)).copied().collect()
+}
+
+/// Returns the rows that `member` acknowledged although they were sent after `since`.
+pub(super) fn accepted_after(rows: &[Acknowledged], member: usize, since: Duration) -> Vec<Acknowledged> {
+    rows.iter().filter(|row| row.member == member && row.sent > since).copied().collect()
+}
+
+/// Returns the longest time without an answer between `from` and `until`. A gap that began before `from` counts in full.
+pub(super) fn longest_gap(rows: &[Acknowledged], from: Duration, until: Duration) -> Duration {
+    let answers = || rows.iter().map(|row| row.answered);
+    let before = answers().filter(|answered| *answered <= from).max().unwrap_or(from);
+    let mut times: Vec<_> = answers().filter(|answered| *answered > from && *answered < until).collect();
+    times.extend([before, until]);
+    times.sort();
+    times.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const fn row(number: u64, member: usize, sent: u64, answered: u64) -> Acknowledged {
+        Acknowledged { number, member, sent: Duration::from_secs(sent), answered: Duration::from_secs(answered) }
+    }
+
+    const ROWS: [Acknowledged; 4] = [row(1, 0, 0, 1), row(2, 0, 2, 3), row(4, 1, 10, 10), row(3, 0, 4, 11)];
+
+    #[test]
+    fn only_acknowledged_rows_can_be_missing() {
+        assert_eq!(missing(&ROWS, &BTreeSet::from([1, 2, 4, 5])), [ROWS[3]]);
+    }
+
+    #[test]
+    fn row_sent_before_the_loss_may_be_acknowledged_later() {
+        assert_eq!(accepted_after(&ROWS, 0, Duration::from_secs(2)), [ROWS[3]]);
+    }
+
+    #[test]
+    fn gap_begins_at_the_last_answer() {
+        assert_eq!(longest_gap(&ROWS, Duration::from_secs(5), Duration::from_secs(12)), Duration::from_secs(7));
+    }
+
+    #[test]
+    fn gap_without_an_end_counts() {
+        assert_eq!(longest_gap(&ROWS, Duration::from_secs(10), Duration::from_secs(31)), Duration::from_secs(20));
+    }
+}

@@ -1,0 +1,36 @@
+//! Documents that `verbund apply` must refuse.
+
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
+
+use super::case::Outcome;
+use super::trial::Trial;
+
+pub(super) fn no_operator(trial: &Trial) -> Result<Outcome> {
+    ensure!(!trial.is_deployed(), "this case must run before all others, because they install the operator");
+    Ok(Outcome { reported: refused(trial, &trial.document(1)?, "postgresql.cnpg.io")?, ..Outcome::default() })
+}
+
+pub(super) fn unsafe_settings(trial: &Trial) -> Result<Outcome> {
+    let settings = [
+        ("synchronous", json!({ "synchronous": { "method": "any", "number": 1 } })),
+        ("synchronous_commit", json!({ "parameters": { "synchronous_commit": "off" } })),
+        ("synchronous_commit", json!({ "parameters": { "synchronous_commit": "local" } })),
+    ];
+    let mut reported = String::new();
+    for (field, postgresql) in settings {
+        let mut document = trial.document(1)?;
+        document["spec"]["manifests"][0]["spec"]["postgresql"] = postgresql;
+        reported += &refused(trial, &document, field)?;
+    }
+    Ok(Outcome { reported, ..Outcome::default() })
+}
+
+/// Returns the refusal. Fails if `apply` accepts the document, or if the refusal does not contain `word`.
+fn refused(trial: &Trial, document: &Value, word: &str) -> Result<String> {
+    let said = trial.try_apply(document)?;
+    let text = format!("$ verbund apply\n{}{}", said.out, said.err);
+    ensure!(said.code != 0, "apply accepted a document that it must refuse because of {word}:\n{text}");
+    ensure!(text.contains(word), "the refusal does not name {word}:\n{text}");
+    Ok(text)
+}

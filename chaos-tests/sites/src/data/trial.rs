@@ -1,0 +1,278 @@
+//! A federation with the workload and its client, and the steps that all cases share.
+
+use std::collections::BTreeSet;
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, ensure};
+use futures::future::try_join_all;
+use serde::Deserialize;
+use serde_json::Value;
+use verbund_kit::Said;
+use verbund_kit::placements::Placed;
+use verbund_model::resource::ReplicaState;
+use verbund_testbed::postgres_image;
+
+use super::client::Client;
+use super::database::Database;
+use super::history::{self, Acknowledged};
+use super::workload::{self, NAME, PORT};
+use crate::Federation;
+
+/// How long a step may take. The longest ones copy the database on a busy machine.
+pub(super) const STEP_TIMEOUT: Duration = Duration::from_secs(240);
+/// How long a step may leave the client without an answer before the case fails. The goals are far below it.
+pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(90);
+/// Context of the workload's operator. It uses the site without a cluster, which is never lost.
+const OPERATOR: &str = "operator";
+/// Number and size in GiB of each site's volumes.
+const VOLUMES: (usize, u32) = (8, 4);
+
+/// The status of the workload's replication.
+#[derive(Clone, Debug, Deserialize)]
+pub(super) struct Replication {
+    pub(super) primary: String,
+    pub(super) standby: Option<String>,
+    pub(super) state: ReplicaState,
+    pub(super) serving: bool,
+}
+
+/// The members that have the two copies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Roles {
+    pub(super) active: usize,
+    pub(super) standby: usize,
+}
+
+/// Waits until `look` succeeds. Checks only once a second, because each check starts programs, which would slow the sites down.
+pub(super) async fn until<T>(what: &str, mut look: impl AsyncFnMut() -> Result<T>) -> Result<T> {
+    let start = Instant::now();
+    loop {
+        match look().await {
+            Ok(value) => return Ok(value),
+            Err(last) if start.elapsed() > STEP_TIMEOUT => {
+                return Err(last.context(format!("{what}: not within {STEP_TIMEOUT:?}")));
+            }
+            Err(_) => tokio::time::sleep(Duration::from_secs(1)).await,
+        }
+    }
+}
+
+/// A federation of two sites with clusters and a third voter, and a client that writes to both sites.
+#[derive(Debug)]
+pub struct Trial {
+    pub federation: Federation,
+    pub client: Client,
+    /// Rows that a case was allowed to lose.
+    given_up: BTreeSet<u64>,
+    /// End of the last planned move.
+    pub(super) moved: Option<Instant>,
+    deployed: bool,
+}
+
+impl Trial {
+    /// Activates all log formats, and gives the clusters Services and volumes. They have no operator yet.
+    pub async fn prepare(federation: Federation) -> Result<Self> {
+        let witness = federation.without_cluster().context("the test needs a third site, which only votes")?;
+        let site = &federation.kit.sites[witness];
+        let (address, data) = (site.admin_address(), site.data_dir().display().to_string());
+        let key = format!("file:{}", federation.cli().path(&format!("admin-{}", federation.organisation())).display());
+        federation.cli().run(&[
+            "context",
+            "add",
+            OPERATOR,
+            "--address",
+            &address,
+            "--data-dir",
+            &data,
+            "--key",
+            &key,
+        ])?;
+        federation.kit.switch_all_on()?;
+        let mut sites = Vec::new();
+        for member in (0..federation.kit.sites.len()).filter(|member| federation.has_cluster(*member)) {
+            sites.push((member, federation.cluster(member)?.clone()));
+        }
+        try_join_all(sites.iter().map(async |(_, site)| {
+            site.offer_volumes(VOLUMES.0, VOLUMES.1).await?;
+            site.start_services().await
+        }))
+        .await?;
+        let addresses = sites.iter().map(|(member, site)| (*member, SocketAddr::from((site.address(), PORT))));
+        let client = Client::start(addresses.collect());
+        let trial = Self { federation, client, given_up: BTreeSet::new(), moved: None, deployed: false };
+        trial.measured("testbed").await?;
+        Ok(trial)
+    }
+
+    /// Installs CloudNativePG, applies the workload, and waits until its standby has every row. Does nothing the second time.
+    pub async fn deploy(&mut self) -> Result<()> {
+        if self.deployed {
+            return Ok(());
+        }
+        try_join_all(self.federation.testbed.started().iter().map(|site| site.install_postgres())).await?;
+        // The agents report the new kinds with their next measurement. Until then, `apply` may refuse the workload.
+        let document = self.document(1)?;
+        until("applying the workload", async || self.apply(&document)).await?;
+        self.deployed = true;
+        self.settled().await.map(drop)
+    }
+
+    pub(super) fn is_deployed(&self) -> bool {
+        self.deployed
+    }
+
+    /// Waits until the measurements of both clusters contain `word`.
+    async fn measured(&self, word: &str) -> Result<()> {
+        for member in self.members() {
+            let name = self.federation.cluster_name(member)?;
+            until(&format!("{word} in the measurement of {name}"), async || {
+                let seen = self.get(&["clusters", &name])?["status"]["observation"].to_string();
+                ensure!(seen.contains(word), "{seen}");
+                Ok(())
+            })
+            .await?;
+        }
+        Ok(())
+    }
+
+    /// Returns the members with a cluster.
+    pub(super) fn members(&self) -> Vec<usize> {
+        (0..self.federation.kit.sites.len()).filter(|member| self.federation.has_cluster(*member)).collect()
+    }
+
+    pub(super) fn database(&self, member: usize) -> Result<Database> {
+        Ok(Database(self.federation.cluster(member)?.clone()))
+    }
+
+    pub(super) fn document(&self, instances: u32) -> Result<Value> {
+        Ok(workload::document(self.federation.organisation(), &postgres_image()?, instances))
+    }
+
+    /// Runs `verbund apply`, and accepts any exit code.
+    pub(super) fn try_apply(&self, document: &Value) -> Result<Said> {
+        let file = self.federation.cli().path(&format!("{NAME}.json"));
+        std::fs::write(&file, serde_json::to_vec_pretty(document)?)?;
+        self.say(&["apply", "-f", &file.display().to_string()])
+    }
+
+    pub(super) fn apply(&self, document: &Value) -> Result<()> {
+        let said = self.try_apply(document)?;
+        ensure!(said.code == 0, "verbund apply: exit code {}\n{}{}", said.code, said.out, said.err);
+        Ok(())
+    }
+
+    /// Runs a command as the workload's operator, and accepts any exit code.
+    pub(super) fn say(&self, arguments: &[&str]) -> Result<Said> {
+        self.federation.cli().say(&[&["--context", OPERATOR], arguments].concat())
+    }
+
+    /// Runs a command as the workload's operator. Fails unless it succeeds.
+    pub fn run(&self, arguments: &[&str]) -> Result<String> {
+        self.federation.cli().run(&[&["--context", OPERATOR], arguments].concat())
+    }
+
+    fn get(&self, what: &[&str]) -> Result<Value> {
+        self.federation.cli().json(&[&["--context", OPERATOR, "get"], what].concat())
+    }
+
+    pub(super) fn placed(&self) -> Result<Placed> {
+        Placed::read(&self.get(&["placements", NAME])?)
+    }
+
+    pub(super) fn replication(&self) -> Result<Replication> {
+        let document = self.get(&["replications", NAME])?;
+        serde_json::from_value(document["status"].clone()).with_context(|| format!("not a replication: {document}"))
+    }
+
+    /// Waits until the replication has this state.
+    pub(super) async fn reaches(&self, state: ReplicaState) -> Result<()> {
+        until(&format!("the replication being {state:?}"), async || {
+            let replication = self.replication()?;
+            ensure!(replication.state == state, "{replication:?}");
+            Ok(())
+        })
+        .await
+    }
+
+    /// Returns the output of `verbund status`.
+    pub(super) fn status(&self) -> Result<String> {
+        let said = self.say(&["status"])?;
+        ensure!([0, 3, 4].contains(&said.code), "verbund status: exit code {}\n{}", said.code, said.err);
+        Ok(said.out)
+    }
+
+    /// Returns the output of `verbund status` and the open incidents, each under its command.
+    pub(super) fn reported(&self) -> Result<String> {
+        let incidents = self.run(&["get", "incidents", "--open"])?;
+        Ok(format!("$ verbund status\n{}$ verbund get incidents --open\n{incidents}", self.status()?))
+    }
+
+    /// Waits until one site serves and answers the client, and the other one has every row.
+    pub(super) async fn settled(&mut self) -> Result<Roles> {
+        let roles = until(&format!("{NAME} serving at one site, with a current standby"), async || {
+            self.federation.kit.sites.iter_mut().try_for_each(verbund_kit::Site::expect_running)?;
+            let replication = self.replication()?;
+            ensure!(replication.serving && replication.state == ReplicaState::Current, "{replication:?}");
+            let placed = self.placed()?;
+            ensure!(placed.is_settled() && placed.serving() == Some(&replication.primary), "{placed:?}");
+            let standby = replication.standby.context("the replication has no standby")?;
+            let kit = &self.federation.kit;
+            Ok(Roles { active: kit.site_of(&replication.primary)?, standby: kit.site_of(&standby)? })
+        })
+        .await?;
+        self.answers(roles.active).await?;
+        Ok(roles)
+    }
+
+    /// Waits until `member` acknowledges a row that is sent from now on.
+    pub(super) async fn answers(&self, member: usize) -> Result<Acknowledged> {
+        let first = self.client.first_row(member, self.client.now(), ANSWER_TIMEOUT).await;
+        first.with_context(|| format!("{} does not answer", self.federation.name(member)))
+    }
+
+    /// Returns the rows that were acknowledged until now and that the database at `member` lacks, except those that were given up.
+    pub async fn missing(&self, member: usize) -> Result<Vec<Acknowledged>> {
+        let mut rows = self.client.rows();
+        rows.retain(|row| !self.given_up.contains(&row.number));
+        let database = self.database(member)?;
+        Ok(history::missing(&rows, &until("reading the rows", async || database.rows().await).await?))
+    }
+
+    /// Lets later checks ignore these rows.
+    pub(super) fn give_up(&mut self, rows: &[Acknowledged]) {
+        self.given_up.extend(rows.iter().map(|row| row.number));
+    }
+
+    /// Fails unless both databases have every acknowledged row. Returns the number of these rows.
+    pub(super) async fn check(&self, roles: Roles) -> Result<usize> {
+        let mut rows = self.client.rows();
+        rows.retain(|row| !self.given_up.contains(&row.number));
+        let missing = self.missing(roles.active).await?;
+        ensure!(missing.is_empty(), "LOST: the primary lacks {} acknowledged rows: {missing:?}", missing.len());
+        // The standby has these rows on its disk, but shows them only once it has replayed them.
+        let standby = self.database(roles.standby)?;
+        until("all rows at the standby", async || {
+            let missing = history::missing(&rows, &standby.rows().await?);
+            ensure!(missing.is_empty(), "it lacks {} rows, from {:?} on", missing.len(), missing.first());
+            Ok(rows.len())
+        })
+        .await
+    }
+
+    /// Copies the logs of daemons, agents, operators and databases to the logs of the sites, which outlive the testbed.
+    pub async fn save_logs(&self) -> Result<()> {
+        for site in &self.federation.kit.sites {
+            let logs = self.federation.testbed.directory().join(&site.name).join("logs");
+            std::fs::create_dir_all(&logs)?;
+            std::fs::copy(site.log(), logs.join("daemon.log"))?;
+            if let Some(cluster) = site.clusters.first() {
+                std::fs::copy(cluster.log(), logs.join("agent.log"))?;
+            }
+        }
+        for member in self.members() {
+            self.database(member)?.save_logs().await?;
+        }
+        Ok(())
+    }
+}
