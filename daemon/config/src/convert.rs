@@ -25,7 +25,7 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
     let peers = c.sockets("listen.peers");
     let (admin, agents) = (c.sockets("listen.admin"), c.sockets("listen.agents"));
     let (metrics, pki, bundle) = (c.sockets("listen.metrics"), c.sockets("listen.pki"), c.sockets("listen.bundle"));
-    let listen = Listen { peers, admin, agents, metrics, pki, bundle };
+    let listen = Listen { peers, admin, agents, metrics, pki, bundle, names: c.sockets("listen.names") };
     let site = c.optional("site", read::<SiteName>);
     let advertise = c.list("advertise", read::<Address>);
     let proxy = c.proxy();
@@ -43,6 +43,7 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
     let low_disk_bytes = c.bytes("lowDiskBytes", 1 << 20, 1 << 50);
     let archive_days = c.text("archive.keepDays").and_then(|_| c.number("archive.keepDays", 1, 36_500));
     let syslog = c.syslog(data_dir.as_deref());
+    let update_key_files = c.files("names.keyFiles");
     let checkpoint = c.checkpoint();
     let groups: BTreeSet<Group> = c.list("tls.groups", Group::from_str).into_iter().collect();
     if c.settings.get("tls.groups").iter().all(|setting| setting.text.is_empty()) {
@@ -72,6 +73,7 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
         low_disk_bytes: low_disk_bytes?,
         archive_days,
         syslog,
+        update_key_files,
         checkpoint: checkpoint?,
         groups,
     })
@@ -159,6 +161,11 @@ impl Converter<'_> {
     fn file(&mut self, path: &str) -> Option<PathBuf> {
         let setting = self.text(path)?;
         self.path(path, &setting)
+    }
+
+    fn files(&mut self, path: &str) -> Vec<PathBuf> {
+        let named = self.settings.get(path).iter().filter(|setting| !setting.text.is_empty());
+        named.filter_map(|setting| self.path(path, setting)).collect()
     }
 
     fn choice<T: Copy>(&mut self, path: &str, choices: &[(&str, T)]) -> Option<T> {

@@ -18,6 +18,7 @@ mod file;
 pub mod files;
 mod probe;
 mod settings;
+mod update_key;
 mod values;
 
 #[cfg(test)]
@@ -32,6 +33,7 @@ pub use error::{ConfigError, ConfigErrors};
 pub use field::FIELDS;
 pub use probe::{is_at_hand, probe};
 pub use settings::{Hidden, Settings, Source};
+pub use update_key::{UpdateAlgorithm, UpdateKey, UpdateKeyError, read_update_keys};
 pub use values::{Authority, Config, Limits, Listen, Log, LogFormat, LogLevel, Syslog};
 
 /// The path of the file, unless another one is named.

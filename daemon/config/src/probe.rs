@@ -5,7 +5,7 @@ use std::path::Path;
 use verbund_keys::{Asking, PassphraseSource};
 use verbund_texts::t;
 
-use super::{ConfigError, ConfigErrors, Loaded, Source, Syslog};
+use super::{ConfigError, ConfigErrors, Loaded, Source, Syslog, read_update_keys};
 
 /// Returns true if the passphrase is available now without asking the user.
 #[must_use]
@@ -38,6 +38,9 @@ pub fn probe(loaded: &Loaded) -> Result<(), ConfigErrors> {
     }
     for error in config.syslog.iter().flat_map(Syslog::faults) {
         wrong(error.field, error.problem(), error.remedy());
+    }
+    if let Err(error) = read_update_keys(&config.update_key_files) {
+        wrong("names.keyFiles", error.problem(), error.remedy());
     }
     if errors.is_empty() { Ok(()) } else { Err(ConfigErrors(errors)) }
 }

@@ -38,6 +38,8 @@ pub struct Config {
     pub archive_days: Option<u64>,
     /// SIEM that receives the audit records.
     pub syslog: Option<Syslog>,
+    /// Files with the TSIG keys that sign updates for other name servers.
+    pub update_key_files: Vec<PathBuf>,
     pub checkpoint: Checkpoints,
     /// Key exchange groups that this node can use. These are all groups of its build, or fewer if a device on the network blocks
     /// one, such as a firewall that drops large handshake messages. The node reports them to the federation.
@@ -60,6 +62,8 @@ pub struct Listen {
     pub pki: Vec<SocketAddr>,
     /// For the bundles of trust domains (SPIFFE).
     pub bundle: Vec<SocketAddr>,
+    /// For DNS resolvers, over UDP and TCP.
+    pub names: Vec<SocketAddr>,
 }
 
 /// A host and port to connect to.

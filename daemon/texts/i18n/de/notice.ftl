@@ -44,6 +44,21 @@ notice-site-ca-ended = Die { $what ->
 } von { $site } ist am { $end } abgelaufen. Ihre Zertifikate gelten nicht mehr, und der Daemon dort kann nicht starten. Den Betreiber verständigen; er führt auf seiner Maschine aus: { $command }
 notice-siem-behind = Das SIEM { $address } nimmt keine Einträge des Prüfprotokolls an ({ $reason }). Das am SIEM, auf dem Weg dorthin oder in den Einstellungen unter syslog beheben. Dieser Standort behält die Einträge und sendet sie danach.
 
+notice-name-updates-fail = Dieser Knoten kann { $count ->
+    [one] einen Namen
+   *[other] { $count } Namen
+} der Zone { $zone } bei { $server } nicht aktualisieren; Nutzer gelangen darum vielleicht noch zu einem früheren Standort. { $reason }
+notice-name-connection = Die Verbindung ist gescheitert ({ $reason }). Prüfen, ob der Server läuft und ob dieser Knoten ihn über TCP erreicht.
+notice-name-timeout = Der Server antwortet nicht. Prüfen, ob er läuft und ob dieser Knoten ihn über TCP erreicht.
+notice-name-key = Der Server lehnt den Schlüssel ab. Name, Algorithmus und Geheimnis in names.keyFiles mit denen des Servers vergleichen.
+notice-name-clock = Die Uhren dieses Knotens und des Servers weichen um Minuten voneinander ab. Beide stellen.
+notice-name-unverified = Die Antwort hat keine gültige Signatur. Prüfen, ob updates.server der primäre Nameserver ist und ob kein Proxy seine Antworten ändert.
+notice-name-not-authoritative = Der Server ist für { $host } nicht autoritativ. In updates.server den primären Nameserver der Zone angeben.
+notice-name-refused = Der Server antwortet für { $host } mit { $code }. Prüfen, ob er der primäre Nameserver der Zone ist und ob der Schlüssel dort Einträge der Typen A, AAAA und TXT abfragen und ändern darf.
+notice-name-foreign = { $host } oder _verbund.{ $host } hat Einträge, die dieser Verbund nicht angelegt hat. Sie auf dem Server löschen, oder die Adressen mit dem TXT-Eintrag „adopt“ unter _verbund.{ $host } übergeben.
+notice-name-ahead = Der TXT-Eintrag _verbund.{ $host } ist neuer als das Log des Verbunds. Seinen Text durch „adopt“ ersetzen.
+notice-name-contended = Andere Absender ändern { $host } immer wieder. Wenn das anhält, prüfen, wer den Schlüssel noch hat.
+
 notice-appointed-stop = Um das aufzuhalten, zieht ein Standort seine Unterschrift zurück, oder die Koordinatoren widersprechen: verbund reject appointment { $hash }
 notice-appointed = Standorte haben neue Koordinatoren berufen ({ $sites }). Die neuen Koordinatoren sind ab { $at } im Amt.
 notice-appointing = Standorte wollen neue Koordinatoren berufen ({ $sites }): { $have } von { $need } Unterschriften.

@@ -44,6 +44,21 @@ notice-site-ca-ended = The { $what ->
 } of { $site } expired at { $end }. Its certificates are no longer valid, and its daemon cannot start. Tell the site's operator to run on its machine: { $command }
 notice-siem-behind = The SIEM { $address } does not accept audit records ({ $reason }). Fix that at the SIEM, on the way to it, or in the settings under syslog. This site keeps the records, and sends them afterwards.
 
+notice-name-updates-fail = This node cannot update { $count ->
+    [one] one name
+   *[other] { $count } names
+} of the zone { $zone } at { $server }, so users may still be sent to a former site. { $reason }
+notice-name-connection = The connection failed ({ $reason }). Check that the server runs, and that this node can reach it over TCP.
+notice-name-timeout = The server does not answer. Check that it runs, and that this node can reach it over TCP.
+notice-name-key = The server rejects the key. Compare name, algorithm and secret in names.keyFiles with those of the server.
+notice-name-clock = The clocks of this node and of the server differ by minutes. Set both.
+notice-name-unverified = The response has no valid signature. Check that updates.server is the primary name server, and that no proxy changes its responses.
+notice-name-not-authoritative = The server is not authoritative for { $host }. Name the zone's primary name server in updates.server.
+notice-name-refused = The server answers { $code } for { $host }. Check that it is the zone's primary name server, and that it lets the key query and update A, AAAA and TXT records.
+notice-name-foreign = { $host } or _verbund.{ $host } has records that this federation did not create. Delete them on the server, or hand the addresses over with the TXT record "adopt" at _verbund.{ $host }.
+notice-name-ahead = The TXT record _verbund.{ $host } is newer than the federation's log. Replace its text with "adopt".
+notice-name-contended = Other senders keep changing { $host }. If this lasts, check who else has the key.
+
 notice-appointed-stop = To stop this, a site withdraws its signature, or the coordinators object: verbund reject appointment { $hash }
 notice-appointed = Sites have appointed new coordinators ({ $sites }). The new coordinators take office at { $at }.
 notice-appointing = Sites want to appoint new coordinators ({ $sites }): { $have } of { $need } signatures.
