@@ -43,6 +43,8 @@ pub enum ServeError {
          address belongs to this machine"
     )]
     Bind { setting: &'static str, address: SocketAddr, source: std::io::Error },
+    #[error(transparent)]
+    UpdateKeys(#[from] verbund_config::UpdateKeyError),
     #[error("cannot set up TLS: {0}")]
     Tls(std::io::Error),
     #[error(transparent)]

@@ -6,6 +6,7 @@
 //!                                                                              ├▶ agents of the site's clusters
 //!                                                                              ├▶ the controller, while it leads
 //!                                                                              ├▶ metrics, syslog sink
+//!                                                                              ├▶ name server, DNS updates
 //!                                                                              └▶ renewal of the node's certificate
 //! ```
 
@@ -29,6 +30,7 @@ mod join;
 mod lists;
 mod logging;
 mod metrics;
+mod names;
 mod notice;
 mod notify;
 mod port;
@@ -44,13 +46,14 @@ mod status;
 mod syslog;
 mod volumes;
 
+use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use futures::StreamExt as _;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, UdpSocket};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -131,6 +134,8 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     let bundle = bind(&config.listen.bundle, "listen.bundle", timeout).await?;
     let agents = bind(&config.listen.agents, "listen.agents", timeout).await?;
     let peers = bind(&config.listen.peers, "listen.peers", timeout).await?;
+    let names = bind_with(&config.listen.names, "listen.names", timeout, tcp_and_udp).await?;
+    let update_keys = verbund_config::read_update_keys(&config.update_key_files)?;
     let started = start::start(config).await?;
     let (stop_sender, stop) = watch::channel(false);
     // Tasks that never end by themselves and are aborted, and tasks that end on `stop`.
@@ -154,6 +159,8 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     let shutdown = CancellationToken::new();
     spawn_services(config, &started, inquirer, admin, metrics, &stop, &shutdown, &mut tasks)?;
     spawn_publishing(config, &started, pki, bundle, &stop, &mut tasks)?;
+    started.names.serve(&started.node, config, names, &mut endless);
+    started.names.send_updates(&started.node, update_keys, &mut endless);
     tracing::info!(node = %started.enrolment.node, site = %started.enrolment.site, "verbund is ready");
     notify::notify("READY=1");
     let ended = wait(&started, &mut endless, &mut tasks).await;
@@ -312,17 +319,30 @@ fn spawn_agents(
     Ok(())
 }
 
-/// Binds all addresses of a setting. Retries an address that is in use until `timeout` is over.
 async fn bind(
-    addresses: &[std::net::SocketAddr],
+    addresses: &[SocketAddr],
     setting: &'static str,
     timeout: Duration,
 ) -> Result<Vec<TcpListener>, ServeError> {
+    bind_with(addresses, setting, timeout, TcpListener::bind::<SocketAddr>).await
+}
+
+async fn tcp_and_udp(address: SocketAddr) -> std::io::Result<(TcpListener, UdpSocket)> {
+    Ok((TcpListener::bind(address).await?, UdpSocket::bind(address).await?))
+}
+
+/// Binds all addresses of a setting. Retries an address that is in use until `timeout` is over.
+async fn bind_with<T, F: Future<Output = std::io::Result<T>>>(
+    addresses: &[SocketAddr],
+    setting: &'static str,
+    timeout: Duration,
+    open: impl Fn(SocketAddr) -> F,
+) -> Result<Vec<T>, ServeError> {
     let since = tokio::time::Instant::now();
     let mut listeners = Vec::with_capacity(addresses.len());
     for address in addresses {
         let listener = loop {
-            match TcpListener::bind(address).await {
+            match open(*address).await {
                 Ok(listener) => break listener,
                 Err(error) if error.kind() == std::io::ErrorKind::AddrInUse && since.elapsed() < timeout => {
                     tokio::time::sleep(Duration::from_millis(20)).await;

@@ -23,6 +23,7 @@ use verbund_node::{NodeHandle, Role};
 use verbund_tls::{LiveIdentity, Trust};
 
 use super::authorities;
+use super::names::Names;
 use super::port::Port;
 use super::records::BACKED_UP;
 use super::siem::Delivery;
@@ -41,6 +42,7 @@ struct Sources {
     identity: Arc<LiveIdentity>,
     data_dir: PathBuf,
     delivery: Option<Delivery>,
+    names: Names,
     requests: Requests,
 }
 
@@ -54,6 +56,7 @@ pub fn router(port: Arc<Port>, started: &Started, config: &Config, requests: Req
         identity: started.identity.clone(),
         data_dir: config.data_dir.clone(),
         delivery: started.delivery.clone(),
+        names: started.names.clone(),
         requests,
     };
     Router::new().route("/metrics", get(metrics)).with_state(sources)
@@ -81,6 +84,7 @@ fn render(sources: &Sources, status: &Status) -> String {
     coordinators(&mut page, status);
     state::metrics(&mut page, &sources.node.read_stale().0, status);
     counts::metrics(&mut page, &sources.node);
+    sources.names.metrics(&mut page);
     page.text() + &sources.requests.text()
 }
 

@@ -58,6 +58,7 @@ impl Port {
                 given_up: started.given_up.clone(),
                 clocks: started.clocks.clone(),
                 delivery: started.delivery.clone(),
+                names: started.names.clone(),
                 trust: started.trust.clone(),
                 volumes: Volumes::default(),
             },

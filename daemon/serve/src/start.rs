@@ -24,6 +24,7 @@ use super::clocks::Clocks;
 use super::error::ServeError;
 use super::identity::{self, Certified};
 use super::lists::Lists;
+use super::names::Names;
 use super::siem::Delivery;
 use super::standing::GivenUp;
 use super::syslog::Origin;
@@ -52,6 +53,7 @@ pub struct Started {
     pub clocks: Clocks,
     /// Present if there is a SIEM.
     pub delivery: Option<Delivery>,
+    pub names: Names,
     joins: Mutex<Option<Incoming>>,
 }
 
@@ -132,6 +134,7 @@ pub async fn start(config: &Config) -> Result<Started, ServeError> {
         given_up: GivenUp::default(),
         clocks: Clocks::default(),
         delivery: config.syslog.as_ref().map(|syslog| Delivery::new(syslog.address.clone())),
+        names: Names::default(),
         joins,
     })
 }

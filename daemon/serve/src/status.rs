@@ -23,6 +23,7 @@ use self::alarms::{disk_of_another, ended_copy, with_place};
 use self::quorum::quorum;
 use super::clocks::Clocks;
 use super::lists::refusal;
+use super::names::Names;
 use super::notice::notice;
 use super::siem::Delivery;
 use super::standing::GivenUp;
@@ -43,6 +44,7 @@ pub struct About {
     pub clocks: Clocks,
     /// Present if there is a SIEM.
     pub delivery: Option<Delivery>,
+    pub names: Names,
     /// Contains the revocation lists in force.
     pub trust: Arc<Trust>,
     pub volumes: Volumes,
@@ -120,6 +122,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .chain(unheard(node, seen.started))
             .chain(about.clocks.warnings())
             .chain(about.delivery.iter().filter_map(|delivery| delivery.warning(newest_record(node), now)))
+            .chain(about.names.warnings())
             .chain(of_coordinators.warnings)
             .chain(of_administrators.warnings)
             .chain(of_volumes.warning)
