@@ -70,9 +70,9 @@ impl Outbox {
         (*of == epoch).then(|| phase.clone())
     }
 
-    /// Reports a failed action for a copy that should serve.
+    /// Reports a failed action for an active copy or a standby.
     pub(crate) fn trouble(&self, workload: &WorkloadName, copy: Option<&DesiredCopy>, reason: &str) {
-        if let Some(copy) = copy.filter(|copy| copy.role == DesiredRole::Active) {
+        if let Some(copy) = copy.filter(|copy| matches!(copy.role, DesiredRole::Active | DesiredRole::Standby)) {
             let reason = reason.chars().take(500).collect();
             self.phase(workload, copy.epoch, CopyPhase::Starting { reason });
         }
