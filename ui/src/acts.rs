@@ -153,6 +153,9 @@ async fn relocate(ui: &WebUi, name: &WorkloadName, form: &Input) -> Result<Done,
     if !plan.alive.is_empty() && !form.has("accept-loss") {
         return Err(Failure::new(t!("failover-alive", clusters = plan.alive.join(", "))).remedy(t!("page-tick")));
     }
+    if let Some(lacking) = plan.lacking.as_ref().filter(|_| !form.has("accept-loss")) {
+        return Err(Failure::new(t!("failover-rows", cluster = lacking.cluster.to_string())).remedy(t!("page-tick")));
+    }
     if plan.starts_empty && !form.has("start-empty") {
         return Err(Failure::new(t!("page-not-agreed", workload = name.to_string())).remedy(t!("page-tick")));
     }

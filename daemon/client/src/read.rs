@@ -69,7 +69,7 @@ impl Client {
 
     /// Returns all resources of a kind.
     pub async fn list(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
-        Ok(self.warn_if_stale(self.all(kind, self.consistency.as_str()).await?))
+        Ok(self.warn_if_stale(self.all(kind, self.consistency.as_str(), None).await?))
     }
 
     /// Like [`Client::list`], but the resources may be old. Use it for details that are only shown beside other data.
@@ -80,15 +80,22 @@ impl Client {
     /// Like [`Client::list_stale`], but also returns the index of the state. Use it for commands that must work without
     /// a quorum.
     pub async fn read_stale(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
-        self.all(kind, "stale").await
+        self.all(kind, "stale", None).await
     }
 
-    async fn all(&self, kind: Kind, consistency: &str) -> Result<Read<Vec<Resource>>, Failure> {
+    /// Like [`Client::list_stale`], but each spec has only these fields. Use it for kinds with large resources.
+    pub async fn list_parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Resource>, Failure> {
+        let fields: String = fields.iter().map(|field| format!(",spec.{field}")).collect();
+        Ok(self.all(kind, "stale", Some(&format!("metadata,status{fields}"))).await?.value)
+    }
+
+    async fn all(&self, kind: Kind, consistency: &str, fields: Option<&str>) -> Result<Read<Vec<Resource>>, Failure> {
+        let fields = fields.map(|fields| format!("&fields={}", escape(fields))).unwrap_or_default();
         let mut items = Vec::new();
         let mut next = String::new();
         let mut limit = SAFE_LIMIT;
         loop {
-            let path = format!("/v1/{}?consistency={consistency}&limit={limit}{next}", kind.plural());
+            let path = format!("/v1/{}?consistency={consistency}&limit={limit}{fields}{next}", kind.plural());
             let page = match self.read::<ResourceList>(&path).await? {
                 Ok(page) => page,
                 // These resources are larger than those before.

@@ -17,7 +17,7 @@ use verbund_keys::{
     FileError, IssueError, Mechanism, OpenError, OpenSecretError, PassphraseSource, SignError, SiteKeysError,
     SourceError, TokenError, TokenUriError,
 };
-use verbund_model::id::{HashError, NameError};
+use verbund_model::id::{HashError, HostError, NameError};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::{Phrase, Refusal};
 use verbund_texts::{form, kinds, local, t};
@@ -123,6 +123,9 @@ pub fn of(error: &(dyn Error + 'static)) -> Option<String> {
     }
     if let Some(error) = error.downcast_ref::<NameError>() {
         return Some(t!("words-name", got = error.got.as_str(), max = error.max));
+    }
+    if let Some(error) = error.downcast_ref::<HostError>() {
+        return Some(t!("words-host", got = error.got.as_str()));
     }
     if let Some(error) = error.downcast_ref::<HashError>() {
         return Some(t!("words-hash", got = error.got.as_str()));

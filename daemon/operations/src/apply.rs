@@ -17,7 +17,7 @@ pub use self::sources::{FileDocument, in_files};
 use self::versions::outdated;
 use super::document::{self, Described, Origin, RequestedChange, named, read};
 use super::ready::ready;
-use super::volumes;
+use super::{database, volumes};
 use crate::client::{Change, Client};
 use crate::failure::Failure;
 use crate::{t, yaml};
@@ -168,6 +168,9 @@ impl RequestedChanges {
         let as_it_is = SecretsAmong { renew_secrets: false, ..how.secrets };
         for described in &sealed {
             ready(client, described, &as_it_is).await?.seal_further(client, tell).await?;
+        }
+        for described in self.workloads().filter(|described| described.workload.spec.data.is_some()) {
+            database::lacks_operator(client, &described.workload.name).await.iter().for_each(|text| tell(text));
         }
         let all = self.prepared.into_iter().zip(present).zip(results);
         let applied = |((one, present), result): ((Prepared, Option<Resource>), _)| Applied {

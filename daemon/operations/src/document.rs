@@ -97,6 +97,9 @@ fn check_fields(fields: &Map<String, Value>) -> Result<(), String> {
 pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Described, String> {
     let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
     check_fields(fields)?;
+    // The log refuses these fields without a value, because earlier releases do. Templates often write them like that.
+    let is_empty = |value: &Value| value.is_null() || value.as_array().is_some_and(Vec::is_empty);
+    fields.retain(|field, value| !(matches!(field.as_str(), "data" | "names") && is_empty(value)));
     let organisation = match fields.remove("organisation") {
         Some(value) => at("organisation", value)?,
         None => origin.organisation.cloned().ok_or_else(|| t!("apply-no-organisation"))?,

@@ -22,6 +22,11 @@ pub trait Lists {
         self.all(kind).await?.iter().map(|one| from_resource(one).map(Rc::new)).collect()
     }
 
+    /// Returns all resources of a kind. Their specs may have only these fields.
+    async fn parts(&self, kind: Kind, _fields: &[&str]) -> Result<Vec<Rc<Resource>>, Failure> {
+        self.all(kind).await
+    }
+
     /// Returns the organisation of the reader, if the reader is a user of one.
     async fn own_organisation(&self) -> Option<OrgName> {
         None
@@ -36,6 +41,10 @@ pub trait Lists {
 impl Lists for Client {
     async fn all(&self, kind: Kind) -> Result<Vec<Rc<Resource>>, Failure> {
         Ok(self.list_stale(kind).await?.into_iter().map(Rc::new).collect())
+    }
+
+    async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Rc<Resource>>, Failure> {
+        Ok(self.list_parts(kind, fields).await?.into_iter().map(Rc::new).collect())
     }
 
     async fn own_organisation(&self) -> Option<OrgName> {

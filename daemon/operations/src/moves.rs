@@ -5,6 +5,7 @@ use verbund_model::WorkloadName;
 use verbund_model::resource::{Cluster, CopyRole, Lease, Mode, Placement, Presence, Workload};
 use verbund_model::view::Kind;
 
+use super::database::{self, Successor};
 use super::volumes::{self, Without};
 use super::{from_resource, placing};
 use crate::client::Client;
@@ -32,12 +33,25 @@ pub async fn without(
     Some(without.look(client, &workload.name).await)
 }
 
+/// Returns the database on which a workload would continue after a failover, if it has one.
+pub async fn successor(client: &Client, workload: &Workload, dry: &DryRun) -> Result<Option<Successor>, Failure> {
+    let replication = database::replication(client, workload).await?;
+    Ok(replication.and_then(|replication| Successor::of(&replication, &dry.plan.placement)))
+}
+
 /// Describes what may be lost if the move does not wait for the old copy.
-pub fn losses(workload: &Workload, alive: &[String], without: Option<&Without>) -> String {
-    let left = match without {
-        Some(without) => without.text(),
-        None if workload.spec.rpo == 0 => t!("failover-rpo-none"),
-        None => t!("failover-rpo", seconds = workload.spec.rpo),
+pub fn losses(
+    workload: &Workload,
+    alive: &[String],
+    without: Option<&Without>,
+    successor: Option<&Successor>,
+) -> String {
+    let left = match (without, successor) {
+        (Some(without), Some(successor)) => format!("{}\n{}", successor.text(), without.text()),
+        (Some(without), None) => without.text(),
+        (None, Some(successor)) => successor.text(),
+        (None, None) if workload.spec.rpo == 0 => t!("failover-rpo-none"),
+        (None, None) => t!("failover-rpo", seconds = workload.spec.rpo),
     };
     if alive.is_empty() { left } else { format!("{} {left}", t!("failover-may-run", clusters = alive.join(", "))) }
 }
@@ -99,8 +113,8 @@ mod tests {
 
     #[test]
     fn losses_name_rpo_and_running_copies() {
-        assert!(losses(&workload(30), &[], None).contains("30"));
-        let text = losses(&workload(0), &["nord".to_owned()], None);
+        assert!(losses(&workload(30), &[], None, None).contains("30"));
+        let text = losses(&workload(0), &["nord".to_owned()], None, None);
         assert!(text.contains("nord") && text.contains(&t!("failover-rpo-none")), "{text}");
     }
 }

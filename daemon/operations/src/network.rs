@@ -9,12 +9,13 @@ use verbund_join::client::MOST_APART;
 use verbund_join::client::clock_of;
 use verbund_join::enrolment::Enrolment;
 use verbund_join::protocol::Member;
-use verbund_model::resource::{API_NETWORK, Address, Der, Federation, Node, NodeStanding, Site};
+use verbund_model::resource::{API_NETWORK, Address, Der, DnsZone, Federation, Node, NodeStanding, Site};
 use verbund_model::view::Kind;
 use verbund_model::{NodeId, SiteName};
 use verbund_tls::{Alpn, Dialer, Pin, Pinned, Proxy, ProxyAuth};
 
 use crate::client::Client;
+use crate::database::{DatabaseConnection, connections};
 use crate::failure::Failure;
 use crate::i18n::{self, Lang};
 use crate::{from_resource, t};
@@ -37,6 +38,10 @@ pub struct Peers {
     /// The site of this machine's node.
     pub own_site: Option<SiteName>,
     pub all: Vec<PeerNode>,
+    /// The connections between the databases of all sites.
+    pub databases: Vec<DatabaseConnection>,
+    /// The DNS zones, some of which have a name server that gets updates.
+    pub zones: Vec<DnsZone>,
 }
 
 /// The result of connecting to one address.
@@ -104,7 +109,11 @@ impl Peers {
         }
         let federation = client.list_stale(Kind::Federation).await?;
         let federation = federation.first().map(from_resource::<Federation>).transpose()?.map(|one| one.name);
-        Ok(Self { source: t!("network-state", index = nodes.index), federation, own_site: None, all })
+        let databases = connections::read(client).await;
+        // Daemons of earlier releases do not know this kind.
+        let zones = client.list_stale(Kind::Zone).await.unwrap_or_default();
+        let zones = zones.iter().map(from_resource).collect::<Result<_, _>>()?;
+        Ok(Self { source: t!("network-state", index = nodes.index), federation, own_site: None, all, databases, zones })
     }
 
     /// Connects to every address of every peer as a stranger would who knows only the site's anchor. This checks TCP,

@@ -68,6 +68,7 @@ pub fn waiting(waiting: &Waiting) -> String {
         Waiting::Person => t!("waiting-person"),
         Waiting::Turn => t!("waiting-turn"),
         Waiting::Window => t!("waiting-window"),
+        Waiting::Return { until } => t!("waiting-return", until = verbund_texts::local(*until)),
     }
 }
 

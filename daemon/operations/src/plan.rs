@@ -137,11 +137,16 @@ async fn ask(client: &Client, workload: &Workload, placement: &Placement) -> Res
     let clusters: BTreeSet<&ClusterName> = copies.chain(&placement.target).collect();
     let mut all = Vec::new();
     for cluster in clusters {
-        let asked = ServerDryRun { cluster: cluster.clone(), workload: workload.clone() };
-        let answers = client.ask_agents::<TriedObject>(&Question::DryRun(Box::new(asked)), Some(cluster)).await?;
-        all.extend(answers.map_err(|error| failure(error, cluster))?.copies);
+        all.extend(try_at(client, workload, cluster).await?);
     }
     Ok(all)
+}
+
+/// Asks the API server of one cluster. Fails if it cannot be asked.
+pub(crate) async fn try_at(client: &Client, workload: &Workload, cluster: &ClusterName) -> Result<Vec<Tried>, Failure> {
+    let asked = ServerDryRun { cluster: cluster.clone(), workload: workload.clone() };
+    let answers = client.ask_agents::<TriedObject>(&Question::DryRun(Box::new(asked)), Some(cluster)).await?;
+    Ok(answers.map_err(|error| failure(error, cluster))?.copies)
 }
 
 fn failure(error: crate::client::ApiError, cluster: &ClusterName) -> Failure {

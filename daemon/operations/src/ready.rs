@@ -9,13 +9,15 @@ use sha2::{Digest as _, Sha256};
 use verbund_keys::SecretValues;
 use verbund_machine::DryRun;
 use verbund_machine::limits::MAX_SECRET_BYTES;
-use verbund_model::resource::{SealedSecret, Workload};
+use verbund_machine::planner::Rule;
+use verbund_model::resource::{Data, SealedSecret, Workload};
 use verbund_model::view::Kind;
-use verbund_model::{Hash, SecretName};
+use verbund_model::{Hash, SecretName, WorkloadName};
 
+use super::database::{self, authority};
 use super::document::{Described, volatile};
 use super::from_resource;
-use super::secret::among::{Parted, part};
+use super::secret::among::{GivenAuthority, Parted, part};
 use super::secret::recipients::{self, Recipients};
 use super::secret::{self, find};
 use crate::apply::SecretsAmong;
@@ -29,6 +31,8 @@ use verbund_texts::listed;
 const FIXED: &str = "manifest-secrets";
 /// Prefix of the sealed secrets with generated values from charts. Each of them is sealed once.
 const GENERATED: &str = "generated-";
+/// The log format from which on workloads can have `data` and `names`.
+const DATA_AND_NAMES: u32 = 6;
 
 /// Returns true if sealed manifests of this name are only Secrets, which `apply` has sealed itself.
 pub fn holds_only_secrets(name: &SecretName) -> bool {
@@ -68,7 +72,11 @@ struct Part {
 pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -> Result<Ready, Failure> {
     let name = described.workload.name.clone();
     let now = client.get(Kind::Workload, name.as_str()).await?.map(|read| from_resource(&read.value)).transpose()?;
-    let Parted { mut workload, volatile, names, fixed, generated, bound } = part(described, how.plain_secrets);
+    let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
+        part(described, how.plain_secrets);
+    if workload.spec.has_data_or_names() && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names()) {
+        check_format(client, &workload).await?;
+    }
     let bound = json!([&workload.organisation, &workload.customer, without_manifests(&workload), bound]);
     let bound = Hash(Sha256::digest(bound.to_string()).into());
     let (mut parts, mut kept) = (Vec::new(), Vec::new());
@@ -101,6 +109,13 @@ pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -
         // Only its sites will ever know these values, so they may seal them for further sites.
         parts.push(Part { name, values, old, same: false, delegated: true });
     }
+    if let Some(secret) = workload.spec.data.as_ref().and_then(Data::authority) {
+        workload.spec.secrets.insert(secret.clone());
+        match prepare_authority(client, &workload, secret, authority).await? {
+            Authority::Kept(old) => kept.push(old),
+            Authority::ToSeal(part) => parts.push(part),
+        }
+    }
     let bytes: usize = parts.iter().flat_map(|part| part.values.iter()).map(|(_, value)| value.len()).sum();
     if bytes as u64 > MAX_SECRET_BYTES {
         let (name, most) = (workload.name.to_string(), MAX_SECRET_BYTES >> 10);
@@ -111,17 +126,65 @@ pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -
     Ok(Ready { workload, now, secrets: names, bound, parts, kept })
 }
 
+/// Fails if the federation has not switched on the log format that `data` and `names` need.
+async fn check_format(client: &Client, workload: &Workload) -> Result<(), Failure> {
+    let current = client.formats().await?.switched_on;
+    if current >= DATA_AND_NAMES {
+        return Ok(());
+    }
+    let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
+    let name = workload.name.to_string();
+    Err(Failure::new(t!("database-format", workload = name, field = field, format = DATA_AND_NAMES, current = current))
+        .remedy(t!("client-format-remedy")))
+}
+
+/// The CA of a workload's database.
+enum Authority {
+    Kept(SealedSecret),
+    ToSeal(Part),
+}
+
+/// Keeps the CA that is sealed, unless the manifests contain another one. Creates one if there is none. A generated CA is
+/// never renewed, because the running databases would stop trusting each other.
+async fn prepare_authority(
+    client: &Client,
+    workload: &Workload,
+    name: SecretName,
+    given: Option<GivenAuthority>,
+) -> Result<Authority, Failure> {
+    let old = find(client, &workload.name, &name).await?;
+    let is_generated = given.as_ref().is_none_or(|given| given.is_generated);
+    if let Some((_, old)) = old.as_ref().filter(|_| is_generated) {
+        if ![authority::CERTIFICATE, authority::KEY].iter().all(|key| old.sealed.keys.contains(*key)) {
+            let (secret, keys) = (format!("{}.{name}", workload.name), listed(&old.sealed.keys));
+            return Err(Failure::new(t!("database-ca-keys", secret = secret.as_str(), keys = keys))
+                .remedy(t!("database-ca-keys-remedy", secret = secret)));
+        }
+        return Ok(Authority::Kept(old.clone()));
+    }
+    let values = match &given {
+        Some(given) => authority::given(&name, &given.secret)?,
+        None => authority::create(&workload.name, &name)?,
+    };
+    if old.is_none() {
+        // The plan and the first command leave `data` out until the CA is sealed. This finds mistakes in it before that.
+        let mut whole = workload.clone();
+        // Their zone may be among the same documents.
+        whole.spec.names.clear();
+        client.plan(&whole).await?;
+    }
+    let same = old.as_ref().is_some_and(|(_, old)| Note::read(client, old).is_some_and(|note| note.is_of(&values)));
+    // As with other generated values, only its sites know the key, so they may seal it for further sites.
+    Ok(Authority::ToSeal(Part { name, values, old, same, delegated: is_generated }))
+}
+
 fn without_manifests(workload: &Workload) -> Workload {
     let mut workload = workload.clone();
     workload.spec.manifests.clear();
     workload
 }
 
-async fn existing(
-    client: &Client,
-    workload: &verbund_model::WorkloadName,
-    name: String,
-) -> Result<(SecretName, Old), Failure> {
+async fn existing(client: &Client, workload: &WorkloadName, name: String) -> Result<(SecretName, Old), Failure> {
     let name: SecretName = name.parse().map_err(Failure::internal)?;
     let old = find(client, workload, &name).await?;
     Ok((name, old))
@@ -157,8 +220,39 @@ impl Ready {
         let mut workload = self.workload.clone();
         for part in &self.parts {
             workload.spec.sealed_manifests.remove(&part.name);
+            // The log refuses `data` without its CA.
+            if self.is_authority(&part.name) && part.old.is_none() {
+                workload.spec.secrets.remove(&part.name);
+                workload.spec.data = None;
+            }
         }
         workload
+    }
+
+    fn is_authority(&self, name: &SecretName) -> bool {
+        self.workload.spec.data.as_ref().and_then(Data::authority).as_ref() == Some(name)
+    }
+
+    /// Returns the workload as it is created before its secrets are sealed.
+    fn bare(&self) -> Workload {
+        let mut bare = self.planned();
+        if self.workload.spec.data.is_some() {
+            // A database must begin in a cluster that can run it, because it moves only by replication.
+            bare.spec.requirements.kinds.extend(database::kinds_of_operators(&self.workload));
+        }
+        bare.spec.manifests.clear();
+        bare.spec.names.clear();
+        bare
+    }
+
+    /// Returns the sites to seal for, or `None` if the workload fits none.
+    async fn recipients(&self, client: &Client) -> Result<Option<Recipients>, Failure> {
+        // The CA cannot be sealed here again, so it is also sealed for sites that install the operator later.
+        let ignored: &[Rule] = if self.workload.spec.data.is_some() { &[Rule::ApiKinds] } else { &[] };
+        match recipients::fitting(client, &self.workload.name, ignored).await {
+            Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => Ok(None),
+            to => to.map(Some),
+        }
     }
 
     /// Returns the id of a plan. It covers the placement and the manifests.
@@ -202,10 +296,7 @@ impl Ready {
 
     /// Seals the same Secrets for the sites at which the workload may run only since it was applied.
     pub async fn seal_further(&self, client: &Client, tell: &mut dyn FnMut(&str)) -> Result<(), Failure> {
-        let to = match recipients::resolve(client, &self.workload.name, &[]).await {
-            Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => return Ok(()),
-            to => to?,
-        };
+        let Some(to) = self.recipients(client).await? else { return Ok(()) };
         self.seal_for(client, &to, tell).await
     }
 
@@ -217,21 +308,18 @@ impl Ready {
         first: impl FnOnce(Workload) -> Change,
         tell: &mut dyn FnMut(&str),
     ) -> Result<bool, Failure> {
-        if self.parts.is_empty() {
+        if self.parts.is_empty() && self.workload.spec.data.is_none() {
             return Ok(false);
         }
         if self.now.is_none() {
-            let mut bare = self.planned();
-            bare.spec.manifests.clear();
-            client.write_if(first(bare)).await?;
+            client.write_if(first(self.bare())).await?;
         }
-        let to = match recipients::resolve(client, &self.workload.name, &[]).await {
+        let Some(to) = self.recipients(client).await? else {
             // The workload waits for a place. Its Secrets are sealed when it is applied again.
-            Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => {
+            if !self.parts.is_empty() {
                 tell(&t!("among-nowhere", workload = self.workload.name.to_string()));
-                return Ok(self.now.is_none());
             }
-            to => to?,
+            return Ok(self.now.is_none());
         };
         self.seal_for(client, &to, tell).await?;
         Ok(self.now.is_none())
@@ -243,7 +331,12 @@ impl Ready {
         };
         for old in self.kept.iter().filter(|old| !opens(old)) {
             let (secret, sites) = (old.name.to_string(), listed(old.sealed.recipients.keys()));
-            tell(&t!("among-generated", workload = old.workload.to_string(), secret = secret, sites = sites));
+            let workload = old.workload.to_string();
+            tell(&if self.is_authority(&old.name) {
+                t!("database-ca-sites", workload = workload, secret = secret, sites = sites)
+            } else {
+                t!("among-generated", workload = workload, secret = secret, sites = sites)
+            });
         }
         for part in &self.parts {
             if part.same && part.old.as_ref().is_some_and(|(_, old)| opens(old)) {
@@ -257,8 +350,12 @@ impl Ready {
                 same_values: part.same,
             };
             let revision = secret::put(client, &to_seal, part.delegated, part.old.clone()).await?.revision;
-            if part.name.as_str() == FIXED {
-                Note::write(client, &self.workload, revision, &part.values)?;
+            if !part.delegated {
+                Note::write(client, &self.workload.name, &part.name, revision, &part.values)?;
+            }
+            if self.is_authority(&part.name) && !part.same {
+                let (workload, secret) = (self.workload.name.to_string(), part.name.to_string());
+                tell(&t!("database-ca-sealed", workload = workload, secret = secret, sites = listed(to.keys())));
             }
         }
         Ok(())
@@ -275,19 +372,26 @@ struct Note {
 }
 
 impl Note {
-    fn path(client: &Client, workload: &str) -> std::path::PathBuf {
-        client.paths().sealed().join(format!("{}-{workload}.json", client.context().federation))
+    fn path(client: &Client, workload: &WorkloadName, secret: &SecretName) -> std::path::PathBuf {
+        let name = if secret.as_str() == FIXED { workload.to_string() } else { format!("{workload}.{secret}") };
+        client.paths().sealed().join(format!("{}-{name}.json", client.context().federation))
     }
 
     fn read(client: &Client, old: &SealedSecret) -> Option<Self> {
-        let text = files::read_text(&Self::path(client, old.workload.as_str()), 4096).ok()??;
+        let text = files::read_text(&Self::path(client, &old.workload, &old.name), 4096).ok()??;
         serde_json::from_str(&text).ok().filter(|note: &Self| note.revision == old.sealed.revision)
     }
 
-    fn write(client: &Client, workload: &Workload, revision: u64, values: &SecretValues) -> Result<(), Failure> {
+    fn write(
+        client: &Client,
+        workload: &WorkloadName,
+        secret: &SecretName,
+        revision: u64,
+        values: &SecretValues,
+    ) -> Result<(), Failure> {
         let key = Hash(rand::random());
         let note = Self { revision, digest: digest(&key, values), key };
-        Ok(files::replace(&Self::path(client, workload.name.as_str()), &serde_json::to_vec(&note)?)?)
+        Ok(files::replace(&Self::path(client, workload, secret), &serde_json::to_vec(&note)?)?)
     }
 
     fn is_of(&self, values: &SecretValues) -> bool {

@@ -145,7 +145,7 @@ fn parse(value: &Value) -> Option<Silence> {
     serde_json::from_value(value).ok()
 }
 
-fn millis(time: &str) -> Option<Millis> {
+pub(crate) fn millis(time: &str) -> Option<Millis> {
     u64::try_from(time.parse::<Timestamp>().ok()?.as_millisecond()).ok()
 }
 

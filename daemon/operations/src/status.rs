@@ -2,6 +2,7 @@
 
 mod placings;
 mod sites;
+mod standbys;
 mod waiting;
 
 use serde::Serialize;

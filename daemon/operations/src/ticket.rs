@@ -12,6 +12,10 @@ pub fn is_open(incident: &Resource) -> bool {
 pub fn awaits(incident: &Resource) -> Option<String> {
     let rpo = incident.status["awaits"]["rpo"].as_u64()?;
     let command = format!("verbund failover {}", incident.spec["workload"].as_str().unwrap_or_default());
+    // The reason of such an incident already says which rows are missing.
+    if incident.spec["reason"].as_str().is_some_and(verbund_texts::is_about_missing_rows) {
+        return Some(t!("incident-awaits-rows", command = format!("{command} --accept data-loss")));
+    }
     let loss = if rpo == 0 { t!("failover-rpo-none") } else { t!("failover-rpo", seconds = rpo) };
     Some(t!("incident-awaits", command = command, loss = loss))
 }

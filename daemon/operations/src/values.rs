@@ -1,10 +1,11 @@
 //! Words that some arguments accept, for help, error messages and completion.
 
 use std::fmt;
+use std::net::IpAddr;
 use std::path::Path;
 
 use serde::de::{self, DeserializeOwned, Deserializer, Visitor};
-use verbund_model::resource::{Coordinates, OrgRole, UserRole};
+use verbund_model::resource::{Coordinates, Network, OrgRole, UserRole};
 use verbund_model::view::Kind;
 use verbund_model::{Algorithm, Hash, PublicKey, SiteName};
 
@@ -162,6 +163,14 @@ pub fn site_pin(text: &str) -> Result<(SiteName, Hash), String> {
     let wrong = |reason: String| format!("{}: {reason}", t!("words-site-pin", got = text));
     let site = site.parse::<SiteName>().map_err(|error| wrong(error.to_string()))?;
     Ok((site, pin.parse::<Hash>().map_err(|error| wrong(error.to_string()))?))
+}
+
+/// Parses a network and an IP address in it: `NETWORK=IP`.
+pub fn network_address(text: &str) -> Result<(Network, IpAddr), String> {
+    let parsed = text
+        .split_once('=')
+        .and_then(|(network, address)| Some((serde_json::from_value(network.into()).ok()?, address.parse().ok()?)));
+    parsed.ok_or_else(|| t!("words-network-address", got = shortened(text), all = verbund_texts::listed(Network::ALL)))
 }
 
 /// Parses a word in a type's serde form.

@@ -19,7 +19,7 @@ const SHOWN: usize = 5;
 /// Returns the objects of a workload that claim volumes whose content is not transferred to another place. Returns
 /// `None` if there are none.
 pub fn staying(workload: &Workload) -> Option<String> {
-    let mut objects = claims::undeclared(&workload.spec.manifests);
+    let mut objects = claims::staying(&workload.spec);
     let more = objects.len().saturating_sub(SHOWN);
     objects.truncate(SHOWN);
     let named = objects.join(", ");
@@ -172,7 +172,7 @@ pub fn sealed(workload: &Workload) -> Option<String> {
 }
 
 /// Returns the sealed manifests that may claim volumes.
-fn unseen(workload: &Workload) -> Option<String> {
+pub(crate) fn unseen(workload: &Workload) -> Option<String> {
     let mut secrets = workload.spec.sealed_manifests.iter().filter(|name| !holds_only_secrets(name)).peekable();
     secrets.peek().is_some().then(|| listed(secrets))
 }

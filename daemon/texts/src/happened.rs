@@ -22,7 +22,26 @@ const INCIDENTS: &[(&str, &str, &str)] = &[
         "no copy may continue on the cluster {0}",
         "auf dem Cluster {0} darf keine Kopie weiterlaufen",
     ),
+    (
+        "the copy at cluster {} is down, and there is no automatic failover: no standby has the database",
+        "the copy on the cluster {0} is lost, and no standby has the database",
+        "die Kopie auf dem Cluster {0} ist ausgefallen, und kein Standby hat die Datenbank",
+    ),
+    (
+        "the copy at cluster {} is down, and there is no automatic failover: the standby lacks the rows written since {}",
+        "the copy on the cluster {0} is lost, and the standby may lack the rows written since {1}",
+        "die Kopie auf dem Cluster {0} ist ausgefallen, und dem Standby können die Zeilen seit {1} fehlen",
+    ),
+    (
+        "the copy at cluster {} is down, and there is no automatic failover: the standby may lack the last rows",
+        "the copy on the cluster {0} is lost, and the standby may lack the last rows",
+        "die Kopie auf dem Cluster {0} ist ausgefallen, und dem Standby können die letzten Zeilen fehlen",
+    ),
 ];
+
+/// The words in the log for a drill, and for an incident whose standby may lack rows.
+const DRILL: &str = "drill, as its operator said";
+const MISSING_ROWS: &str = " is down, and there is no automatic failover: ";
 
 /// Beginnings of change descriptions in the log, each with the English and German text that users see. The log adds why a change
 /// could not wait, and the freeze in which it was made.
@@ -31,7 +50,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     ("deleted by its operator", "deleted by its operator", "vom Softwarebetreiber gelöscht"),
     ("relocated by its operator", "moved by its operator", "vom Softwarebetreiber verlegt"),
     ("brought back by its operator", "moved back by its operator", "vom Softwarebetreiber zurückverlegt"),
-    ("drill, as its operator said", "drill, started by its operator", "Übung, vom Softwarebetreiber gestartet"),
+    (DRILL, "drill, started by its operator", "Übung, vom Softwarebetreiber gestartet"),
     ("failover, as a person said", "failover, started by a person", "Failover, von einem Menschen gestartet"),
     ("moved by the rules", "moved automatically by the rules", "nach den Regeln automatisch umgezogen"),
     (
@@ -64,8 +83,20 @@ pub fn happened(reason: &str) -> String {
     let lang = crate::lang();
     let incidents: Vec<(&str, &str)> =
         INCIDENTS.iter().map(|(log, en, de)| (*log, if lang == Lang::De { *de } else { *en })).collect();
-    let known = translated(reason, &incidents, str::to_owned).or_else(|| change(reason, lang));
+    let known = translated(reason, &incidents, crate::local_of).or_else(|| change(reason, lang));
     known.unwrap_or_else(|| reason.to_owned())
+}
+
+/// Returns true if the log describes a change as a drill.
+#[must_use]
+pub fn is_drill(description: &str) -> bool {
+    description.starts_with(DRILL)
+}
+
+/// Returns true if the log describes an incident as one whose standby may lack rows.
+#[must_use]
+pub fn is_about_missing_rows(reason: &str) -> bool {
+    reason.contains(MISSING_ROWS)
 }
 
 #[cfg(test)]
@@ -81,6 +112,15 @@ mod tests {
         );
         let told = crate::both(|| happened("the disk is full"));
         assert_eq!(told.de, "the disk is full", "an agent's own message is not translated");
+    }
+
+    #[test]
+    fn missing_rows_are_told_with_the_local_time() {
+        let reason = "the copy at cluster nord-1 is down, and there is no automatic failover: the standby lacks the rows \
+                      written since 2026-11-22T16:04:31.000Z";
+        let told = crate::within(Lang::De, || happened(reason));
+        assert!(told.contains("ausgefallen") && told.contains(&crate::local_of("2026-11-22T16:04:31.000Z")), "{told}");
+        assert!(is_about_missing_rows(reason) && !is_about_missing_rows("site nord was found lost"));
     }
 
     #[test]

@@ -19,7 +19,7 @@ use std::sync::OnceLock;
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
-pub use happened::happened;
+pub use happened::{happened, is_about_missing_rows, is_drill};
 pub use lang::Lang;
 pub use lists::{groups, kinds, listed, word};
 pub use localised::{Localised, both};
@@ -58,6 +58,8 @@ files!(
     "document.ftl",
     "upgrade.ftl",
     "volumes.ftl",
+    "database.ftl",
+    "standby.ftl",
     "drain.ftl",
     "alarm.ftl",
     "notice.ftl",

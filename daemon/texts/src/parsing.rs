@@ -24,6 +24,12 @@ const MESSAGES: &[(&str, &str)] = &[
     ("key must be a string", "der Name eines Feldes muss in Anführungszeichen stehen"),
     ("trailing comma", "das letzte Komma ist zu viel"),
     ("trailing characters", "nach dem Ende steht noch mehr Text"),
+    // `verbund_model::id::HostError`.
+    (
+        "\"{}\" is not a DNS name such as fach.example: {}",
+        "„{0}“ ist kein DNS-Name wie fach.example. Erlaubt sind a-z, 0-9, '-' und Punkte zwischen den Teilen, ohne Punkt am Ende",
+    ),
+    ("invalid IP address syntax", "das ist keine IP-Adresse"),
     // `verbund_model::id::NameError`.
     (
         "{} \"{}\" is not allowed: use 1 to {} of the characters a-z, 0-9 and '-', beginning and ending with a letter or \

@@ -6,9 +6,9 @@ use jiff::Timestamp;
 use serde_json::Value;
 use verbund_model::resource::{Action, Address, CopyRole, KeyOwner, Order, PlacedCopy, Waiting};
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::placing;
 use verbund_operations::proposal::act;
 use verbund_operations::silence::{self, Silences};
+use verbund_operations::{database, placing};
 use verbund_texts::{listed, local_of, t};
 
 use crate::{Cell, Table};
@@ -76,6 +76,19 @@ fn addresses(value: &Value) -> String {
     let parsed = serde_json::from_value::<Vec<Address>>(value.clone()).unwrap_or_default();
     let texts: Vec<String> = parsed.iter().map(ToString::to_string).collect();
     if texts.is_empty() { "-".to_owned() } else { texts.join(",") }
+}
+
+/// Formats the addresses of a cluster: `internet=192.0.2.1,ndb=10.0.0.1`.
+fn by_network(value: &Value) -> String {
+    let each = value.as_object().into_iter().flatten().flat_map(|(network, all)| {
+        all.as_array().into_iter().flatten().map(move |address| Value::from(format!("{network}={}", text(address))))
+    });
+    text(&each.collect())
+}
+
+/// Describes how closely a standby follows its primary.
+fn replica(value: &Value) -> String {
+    serde_json::from_value(value.clone()).map_or_else(|_| text(value), database::state)
 }
 
 fn count(value: &Value) -> String {
@@ -378,6 +391,18 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-effective": "/status/effective", time),
             column!("column-stopped": "/status/stopped", yes),
         ],
+        Kind::Replication => &[
+            column!("column-primary": "/status/primary"),
+            column!("column-standby": "/status/standby"),
+            column!("column-state": "/status/state", replica),
+        ],
+        Kind::Zone => &[
+            column!("column-organisations": "/spec/organisations"),
+            column!("column-zone-network": "/spec/network"),
+            column!("column-name-servers": "/spec/servers", fields),
+            column!("column-updates": "/spec/updates/server"),
+        ],
+        Kind::ClusterAddresses => &[column!("column-addresses": "/spec/addresses", by_network)],
         Kind::Directive => &[column!("column-number": "/spec/number"), column!("column-order": "/spec/order", order)],
         Kind::Timings => {
             &[column!("column-lease": "/spec/timings/lease"), column!("column-margin": "/spec/timings/margin")]

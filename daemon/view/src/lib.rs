@@ -15,6 +15,7 @@ pub mod report;
 pub mod secrets;
 pub mod sheet;
 pub mod sites;
+pub mod standby;
 mod table;
 pub mod workloads;
 

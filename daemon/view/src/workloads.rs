@@ -31,6 +31,12 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     table.row(vec![t!("workload-failover"), authority]);
     let goals = t!("workload-goals-value", rto = spec.rto, rpo = spec.rpo, stop = spec.stop_budget);
     table.row(vec![t!("workload-goals"), goals]);
+    if let Some(data) = &spec.data {
+        table.row(vec![t!("workload-database"), t!("workload-database-value", name = data.postgres.as_str())]);
+    }
+    if !spec.names.is_empty() {
+        table.row(vec![t!("workload-names"), listed(spec.names.iter().map(|name| &name.host))]);
+    }
     for row in placing::maintenance(&spec.maintenance) {
         table.row(vec![t!("workload-maintenance"), row]);
     }

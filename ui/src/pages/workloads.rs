@@ -13,6 +13,7 @@ use verbund_model::resource::{
     ChangeTicket, Cluster, CopyPhase, CopyRole, Incident, PlacedCopy, Placement, Site, Waiting, Workload,
 };
 use verbund_model::view::Kind;
+use verbund_operations::database::Successor;
 use verbund_operations::silence::Silences;
 use verbund_operations::{drill, moves, placing, volumes, why};
 use verbund_texts::{listed, local_of, t};
@@ -22,7 +23,7 @@ use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
 use crate::parts::sites::silences;
 use crate::parts::workloads::{places, runs};
-use crate::parts::{documents, facts, path, search, section};
+use crate::parts::{documents, facts, path, search, section, standby};
 use crate::server::input::Input;
 
 /// The number of moves and incidents shown. Others are only counted.
@@ -106,10 +107,12 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let workload: Workload = from_resource(&resource)?;
     let placement: Option<Placement> =
         ui.live.one(Kind::Placement, name).map(|resource| from_resource(&resource)).transpose()?;
-    let mut sections = vec![runs(ui, placement.as_ref()), ways(name)];
+    let report = ui.client.why(&workload.name).await.map(|read| read.value);
+    let standby = standby::show(ui, &workload, report.as_ref()).await?;
+    let mut sections = vec![runs(ui, placement.as_ref()), standby, ways(name)];
     // The rest of the page is useful even if no site answers.
-    sections.push(match ui.client.why(&workload.name).await {
-        Ok(read) => matrix(&read.value),
+    sections.push(match report {
+        Ok(report) => matrix(&report),
         Err(failure) => section("why", t!("page-why"), vec![Block::Text(failure.problem().to_owned())]),
     });
     sections.push(history(ui, name));
@@ -246,6 +249,9 @@ pub async fn asked(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failur
     if !plan.alive.is_empty() {
         fields
             .push(Field::Tick { name: "accept-loss", label: t!("page-accept-loss", clusters = plan.alive.join(", ")) });
+    } else if let Some(lacking) = &plan.lacking {
+        let label = t!("page-accept-rows", cluster = lacking.cluster.to_string());
+        fields.push(Field::Tick { name: "accept-loss", label });
     }
     if plan.starts_empty {
         fields.push(Field::Tick { name: "start-empty", label: t!("page-start-empty", workload = name) });
@@ -303,6 +309,8 @@ pub struct MovePlan {
     pub dry: DryRun,
     /// Clusters where an active copy may still run, because their loss is not confirmed.
     pub alive: Vec<String>,
+    /// The database on which the workload would continue, if it may lack rows.
+    pub lacking: Option<Successor>,
     /// Whether the workload would start without the content of its volumes.
     pub starts_empty: bool,
     /// Why the move is not allowed now, and when it will be.
@@ -313,7 +321,7 @@ pub struct MovePlan {
 impl MovePlan {
     /// Returns true if nothing can be lost.
     fn harmless(&self) -> bool {
-        self.alive.is_empty() && !self.starts_empty
+        self.alive.is_empty() && self.lacking.is_none() && !self.starts_empty
     }
 }
 
@@ -325,11 +333,13 @@ pub async fn move_plan(ui: &WebUi, name: &WorkloadName, how: Move, to: &str) -> 
     // A planned move waits until the old copy has stopped.
     let alive = if how == Move::Failover { moves::alive(&ui.client, known.1.as_ref()).await? } else { Vec::new() };
     let without = moves::without(&ui.client, &known, &dry, &say).await;
+    let successor = if how == Move::Failover { moves::successor(&ui.client, &known.0, &dry).await? } else { None };
     let loss = match (&without, how) {
         (Some(without), Move::Relocate | Move::Failback | Move::Drill) => without.text(),
         (None, Move::Relocate | Move::Failback | Move::Drill) => moves::order_of_copies(&known.0),
-        (without, Move::Failover) => moves::losses(&known.0, &alive, without.as_ref()),
+        (without, Move::Failover) => moves::losses(&known.0, &alive, without.as_ref(), successor.as_ref()),
     };
     let closed = dry.closed.as_ref().filter(|_| how != Move::Failover).map(verbund_errors::refusal);
-    Ok(MovePlan { known, dry, alive, starts_empty: without.is_some(), closed, loss })
+    let lacking = successor.filter(Successor::loses_rows);
+    Ok(MovePlan { known, dry, alive, lacking, starts_empty: without.is_some(), closed, loss })
 }

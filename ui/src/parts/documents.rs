@@ -3,8 +3,17 @@
 use verbund_model::view::Kind;
 
 /// The kinds that users can change with a document.
-pub const CHANGEABLE: [Kind; 7] =
-    [Kind::CatalogueEntry, Kind::Workload, Kind::Cluster, Kind::Site, Kind::Evidence, Kind::Policy, Kind::RoleBinding];
+pub const CHANGEABLE: [Kind; 9] = [
+    Kind::CatalogueEntry,
+    Kind::Workload,
+    Kind::Cluster,
+    Kind::Site,
+    Kind::Evidence,
+    Kind::Policy,
+    Kind::RoleBinding,
+    Kind::Zone,
+    Kind::ClusterAddresses,
+];
 
 /// Returns the address where users edit the document of a resource.
 pub fn editing(kind: Kind, name: &str) -> String {

@@ -8,6 +8,7 @@ pub mod exclusion;
 pub mod reviews;
 pub mod search;
 pub mod sites;
+pub mod standby;
 pub mod status;
 pub mod suspensions;
 pub mod tasks;

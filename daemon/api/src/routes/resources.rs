@@ -79,9 +79,9 @@ pub fn describe(to: &mut Description) {
     }
 }
 
-/// Returns the name of a kind's schema. `Exception` gets another name, because many languages have a built-in type of that name.
+/// Returns the name of a kind's schema. Many languages have a built-in type `Exception`, and `Zone` is the zone of a cluster.
 fn schema_name(kind: Kind) -> String {
-    if kind == Kind::Exception { "ExceptionResource".to_owned() } else { kind.to_string() }
+    if matches!(kind, Kind::Exception | Kind::Zone) { format!("{kind}Resource") } else { kind.to_string() }
 }
 
 /// Converts a plural to Pascal case: `role-bindings` becomes `RoleBindings`.

@@ -309,6 +309,36 @@ fn coordinator_name() -> CoordinatorName {
     CoordinatorName { key: KeyId::default(), display_name: "n".into(), organisation, contact: String::new() }
 }
 
+fn zone() -> DnsZone {
+    read(json!({
+        "name": "dvc.example", "organisations": ["o"], "network": "ndb", "servers": {"ns.dvc.example": ["192.0.2.53"]},
+        "updates": {"server": "192.0.2.54:53", "keyName": "verbund"},
+    }))
+}
+
+fn cluster_addresses() -> ClusterAddresses {
+    read(json!({"cluster": "c", "addresses": {"internet": ["192.0.2.1", "2001:db8::1"]}}))
+}
+
+fn replication() -> Replication {
+    let address: Address = name("192.0.2.1:5432");
+    read(json!({
+        "workload": "w", "primary": "c", "epoch": 1, "serving": true, "standby": "d", "state": "current", "round": 1,
+        "began": 1, "lineage": 1, "token": null, "lossAccepted": null,
+        "copies": {"c": {"address": address, "completeUntil": 1, "kept": false}, "d": DatabaseCopy::default()},
+    }))
+}
+
+fn database_reports() -> Vec<DatabaseReport> {
+    vec![
+        DatabaseReport::Serving { epoch: 1 },
+        DatabaseReport::Reachable { address: name("192.0.2.1:5432") },
+        DatabaseReport::Standby { round: 1, state: ReplicaState::Joining },
+        DatabaseReport::Demoted { epoch: 1, token: "t".into() },
+        DatabaseReport::Discarded { lineage: 1 },
+    ]
+}
+
 fn task() -> Task {
     let (organisation, done) = (Some(name("o")), Some("d".into()));
     Task { name: name("t"), organisation, summary: "s".into(), due: 1_790_000_000_000, directive: Some(1), done }
@@ -342,6 +372,9 @@ fn commands() -> Vec<Command> {
         Command::Delete { kind: Kind::Task, name: "t".into() },
         Command::Apply { resource: WrittenResource::Suspension(suspension()) },
         Command::Apply { resource: WrittenResource::CoordinatorName(coordinator_name()) },
+        Command::Apply { resource: WrittenResource::Zone(zone()) },
+        Command::Apply { resource: WrittenResource::ClusterAddresses(cluster_addresses()) },
+        Command::ReportDatabase { cluster: name("c"), workload: name("w"), report: database_reports().remove(0) },
         Command::OpenIncident { name: name("i"), workload: name("w"), reason: "r".into(), customer: Some(name("o")) },
         Command::Invite { key: key.clone(), site: name("s"), organisation: name("o"), expires: 1 },
         Command::RevokeInvitation { invitation: KeyId::default() },
@@ -407,6 +440,7 @@ fn commands() -> Vec<Command> {
 fn commands_and_actions_match_their_schemas() {
     each_variant("Command", &[commands(), placing_commands()].concat());
     each_variant("Action", &actions());
+    each_variant("DatabaseReport", &database_reports());
     each_variant("Voucher", &vouchers());
     each_variant("Order", &orders());
     each_variant("VotersFinding", &findings());
@@ -484,6 +518,7 @@ fn placement_resources_match_their_schemas() {
         json!("person"),
         json!("turn"),
         json!("window"),
+        json!({"return": {"until": 1}}),
     ];
     let phases =
         [json!("pending"), json!({"starting": {"reason": "r"}}), json!("ready"), json!({"failed": {"reason": "r"}})];
@@ -494,6 +529,7 @@ fn placement_resources_match_their_schemas() {
         json!("released"),
         json!("clusterRemoved"),
         json!("misplaced"),
+        json!("excluded"),
     ]);
     let mut objects: Vec<Object> = placements
         .map(|((waiting, phase), cause)| Object::Placement(held(placement(waiting.clone(), phase.clone(), cause))))
@@ -515,7 +551,11 @@ fn placement_resources_match_their_schemas() {
             name: workload.clone(),
             organisation: organisation.clone(),
             customer: Some(name("k")),
-            spec: workload_spec(),
+            spec: WorkloadSpec {
+                data: Some(read(json!({"postgres": "db"}))),
+                names: read(json!([{"host": "fach.dvc.example"}])),
+                ..workload_spec()
+            },
             deleting: true,
         })),
         Object::Evidence(held(evidence())),
@@ -684,6 +724,9 @@ fn rare_resources_match_their_schemas() {
     objects.push(Object::Task(held(task())));
     objects.push(Object::Suspension(held(suspension())));
     objects.push(Object::CoordinatorName(held(coordinator_name())));
+    objects.push(Object::Replication(held(replication())));
+    objects.push(Object::Zone(held(zone())));
+    objects.push(Object::ClusterAddresses(held(cluster_addresses())));
     let beside = [None, Some(Hash([3; 32])), None];
     objects.extend(orders().into_iter().zip(beside).map(|both| Object::Directive(held(recorded(both)))));
     for object in objects {

@@ -43,8 +43,8 @@ pub fn named(schema: &str) -> Arc<Validator> {
 #[track_caller]
 pub fn assert_resource(value: &Value) {
     let kind = value["kind"].as_str().unwrap();
-    let name = if kind == "Exception" { "ExceptionResource" } else { kind };
-    for schema in [name, "Resource", "WholeResource"] {
+    let name = if matches!(kind, "Exception" | "Zone") { format!("{kind}Resource") } else { kind.to_owned() };
+    for schema in [name.as_str(), "Resource", "WholeResource"] {
         assert_valid(&named(schema), value);
     }
 }

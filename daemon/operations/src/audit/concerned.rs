@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 use verbund_identity::Directive;
 use verbund_machine::State;
-use verbund_model::resource::{Action, DirectiveSignature, EvidenceSubject, Order, SignedDirective};
+use verbund_model::resource::{Action, DatabaseReport, DirectiveSignature, EvidenceSubject, Order, SignedDirective};
 use verbund_model::{ClusterName, Command, Hash, NodeId, SiteName, WorkloadName, WrittenResource};
 
 use crate::directive::drafted;
@@ -254,6 +254,10 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
                     | C::Observe { .. }
                     | C::ReportCopies { .. }
                     | C::Receipt { .. }
+                    | C::ReportDatabase {
+                        report: DatabaseReport::Serving { .. } | DatabaseReport::Reachable { .. },
+                        ..
+                    }
                     | C::ConfirmAnchor { .. }
             )
         }

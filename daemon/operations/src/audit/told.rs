@@ -2,9 +2,9 @@
 
 use verbund_identity::{Directive, key_id};
 use verbund_machine::State;
-use verbund_model::resource::{Action, KeyOwner, SignedDirective, VoterFinding};
+use verbund_model::resource::{Action, DatabaseReport, KeyOwner, SignedDirective, VoterFinding};
 use verbund_model::view::Kind;
-use verbund_model::{Command, Hash, KeyId, OrgName, UserId, WrittenResource};
+use verbund_model::{ClusterName, Command, Hash, KeyId, OrgName, UserId, WorkloadName, WrittenResource};
 
 use crate::directive::act as ordered;
 use crate::proposal::act;
@@ -150,6 +150,13 @@ fn command_told(state: &State, command: &Command) -> String {
         C::Apply { resource: WrittenResource::CoordinatorName(named) } => {
             t!("did-name-coordinator", name = named.display_name.as_str())
         }
+        C::Apply { resource: WrittenResource::Zone(zone) } => {
+            t!("did-apply-zone", name = zone.name.to_string(), organisations = listed(&zone.organisations))
+        }
+        C::Apply { resource: WrittenResource::ClusterAddresses(set) } => {
+            let addresses = listed(set.addresses.values().flatten());
+            t!("did-apply-addresses", cluster = set.cluster.to_string(), addresses = addresses)
+        }
         C::Delete { kind: Kind::Suspension, name } => t!("did-end-suspension", name = name.as_str()),
         C::Delete { kind, name } => t!("did-delete", what = format!("{}/{name}", kind.plural())),
         C::OpenChange { name, workload, .. } => {
@@ -183,6 +190,7 @@ fn command_told(state: &State, command: &Command) -> String {
         C::Receipt { cluster, workload, .. } => {
             t!("did-receipt", workload = workload.to_string(), cluster = cluster.to_string())
         }
+        C::ReportDatabase { cluster, workload, report } => database_told(cluster, workload, report),
         C::ProveCoordinator {} => t!("did-prove"),
         C::RetireCoordinator { key } => t!("did-retire-coordinator", key = key.0.short()),
         C::AppointCoordinators { signatures, .. } => {
@@ -196,6 +204,22 @@ fn command_told(state: &State, command: &Command) -> String {
             t!("did-report-finding", name = finding.name.to_string(), site = finding.site.to_string())
         }
         C::DeleteFinding { name } => t!("did-delete-finding", name = name.to_string()),
+    }
+}
+
+/// Describes an agent's report about a database.
+fn database_told(cluster: &ClusterName, workload: &WorkloadName, report: &DatabaseReport) -> String {
+    let (workload, cluster) = (workload.to_string(), cluster.to_string());
+    match report {
+        DatabaseReport::Serving { .. } => t!("did-database-serving", workload = workload, cluster = cluster),
+        DatabaseReport::Reachable { address } => {
+            t!("did-database-reachable", workload = workload, cluster = cluster, address = address.to_string())
+        }
+        DatabaseReport::Standby { state, .. } => {
+            t!("did-database-standby", workload = workload, state = crate::database::state(*state))
+        }
+        DatabaseReport::Demoted { .. } => t!("did-database-demoted", workload = workload, cluster = cluster),
+        DatabaseReport::Discarded { .. } => t!("did-database-discarded", workload = workload, cluster = cluster),
     }
 }
 

@@ -28,6 +28,7 @@ pub fn ports(listen: &Listen) -> Vec<Finding> {
         ("listen.metrics", &listen.metrics),
         ("listen.pki", &listen.pki),
         ("listen.bundle", &listen.bundle),
+        ("listen.names", &listen.names),
     ];
     let (mut bound, mut all) = (Vec::new(), Vec::new());
     for (setting, address) in settings.into_iter().flat_map(|(name, all)| all.iter().map(move |one| (name, *one))) {
@@ -169,6 +170,7 @@ mod tests {
             metrics: none(),
             pki: none(),
             bundle: none(),
+            names: none(),
         };
         let found = ports(&listen);
         assert_eq!(found.len(), 1, "{found:?}");

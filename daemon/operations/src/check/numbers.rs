@@ -39,6 +39,7 @@ pub const NOTICES: &[(u16, &str)] = &[
     (619, "site-ca-ended"),
     (620, "voter-lags"),
     (621, "administrator-appointed"),
+    (622, "name-updates-fail"),
 ];
 
 /// Returns the number of an alarm or a warning.

@@ -8,7 +8,7 @@ use verbund_agent_core::ObjectKey;
 use verbund_agent_core::secret::in_data;
 use verbund_keys::SecretValues;
 use verbund_model::Document;
-use verbund_model::resource::Workload;
+use verbund_model::resource::{Data, Workload};
 use zeroize::Zeroizing;
 
 use crate::document::Described;
@@ -26,8 +26,17 @@ pub struct Parted {
     pub fixed: SecretValues,
     /// The generated values. Each is a list with one manifest that has one key.
     pub generated: BTreeMap<String, Zeroizing<Vec<u8>>>,
+    /// The Secret with the CA of the workload's database. It is sealed as a secret of its own, even with `plain`.
+    pub authority: Option<GivenAuthority>,
     /// The content that a plan binds: all manifests without generated values, and Secrets without any values.
     pub bound: Vec<Value>,
+}
+
+/// A Secret among the manifests that has the name of the database's CA.
+pub struct GivenAuthority {
+    pub secret: Value,
+    /// True if its chart generates it at each rendering.
+    pub is_generated: bool,
 }
 
 /// Separates the Secrets from the other manifests. With `plain`, they stay among them.
@@ -36,10 +45,16 @@ pub fn part(described: &Described, plain: bool) -> Parted {
     let manifests = std::mem::take(&mut workload.spec.manifests);
     let (names, bound) = (Vec::new(), Vec::new());
     let (fixed, generated) = (SecretValues::default(), BTreeMap::new());
-    let mut all = Parted { workload, volatile: Vec::new(), names, fixed, generated, bound };
+    let authority = workload.spec.data.as_ref().and_then(Data::authority);
+    let mut all = Parted { workload, volatile: Vec::new(), names, fixed, generated, authority: None, bound };
     for (number, manifest) in manifests.into_iter().enumerate() {
         let volatile = described.volatile.get(number).cloned().unwrap_or_default();
         if let Some((name, body)) = secret(&manifest) {
+            if authority.as_ref().is_some_and(|authority| authority.as_str() == name) {
+                all.bound.push(json!({ "authority": name }));
+                all.authority = Some(GivenAuthority { secret: body, is_generated: !volatile.is_empty() });
+                continue;
+            }
             all.names.push(name.clone());
             if !plain {
                 all.take(&name, body, &volatile);

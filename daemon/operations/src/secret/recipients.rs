@@ -22,8 +22,14 @@ pub async fn resolve(client: &Client, workload: &WorkloadName, named: &[SiteName
     if !named.is_empty() {
         return self::named(client, named).await;
     }
+    fitting(client, workload, &[]).await
+}
+
+/// Returns the sites at which the workload might run, if the `ignored` rules did not apply. Fails if there is none.
+pub(crate) async fn fitting(client: &Client, workload: &WorkloadName, ignored: &[Rule]) -> Result<Recipients, Failure> {
     let all = super::sites(client).await?;
-    let report = client.why(workload).await?.value;
+    let mut report = client.why(workload).await?.value;
+    report.clusters.iter_mut().for_each(|cluster| cluster.tried.retain(|tried| !ignored.contains(&tried.rule)));
     let fitting = might_run(&report).filter_map(|name| all.iter().find(|site| site.name == *name));
     let recipients = fitting.filter(|site| site.standing.is_member());
     let recipients: Recipients = recipients.map(|site| (site.name.clone(), site.sealing_key.clone())).collect();

@@ -11,7 +11,7 @@ use verbund_model::resource::{
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, OrgName};
 
-use super::StatusIssue;
+use super::{StatusIssue, standbys};
 use crate::failure::Failure;
 use crate::former::Former;
 use crate::lists::Lists;
@@ -49,6 +49,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     open.placements.retain(|placement| !is_told(placement, &open.incidents));
     let silences = Silences::of(status, &open.clusters, &lists.all(Kind::Lease).await?);
     all.extend(of(&open.placements, &open.clusters, &silences));
+    all.extend(standbys::issues(lists, &open.placements, open.clusters, silences).await?);
     all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
     // An older daemon does not know this kind.
     let reviews = lists.all(Kind::EvidenceReview).await.unwrap_or_default();

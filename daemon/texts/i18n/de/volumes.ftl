@@ -26,7 +26,7 @@ clear-left = Seine letzte Kopie dort wurde vor { $ago } gestoppt.
 clear-loses = Endgültig gelöscht wird, was { $workload } auf { $cluster } hinterlassen hat, mit seinem Namespace und dem Inhalt seiner Volumes:
 clear-nothing = { $workload } hat auf { $cluster } keine Daten.
 clear-unknown = es lässt sich nicht prüfen, welche Daten auf { $cluster } sind, darum wurde nichts gelöscht: { $reason }
-clear-wanted = { $workload } hat eine Kopie auf { $cluster } ({ $role }); löschen lassen sich nur die Daten einer Kopie, die umgezogen ist
+clear-wanted = { $workload } hat eine Kopie auf { $cluster } ({ $role }); löschen lassen sich nur die Daten einer Kopie, die umgezogen ist, oder eine erhaltene Datenbank
 column-class = Klasse
 column-data = Kann Daten enthalten
 # Mit SS, wie die Befehlszeile es immer schrieb; nur sie zeigt es.

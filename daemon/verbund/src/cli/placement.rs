@@ -1,10 +1,12 @@
 //! The options of the commands about workloads, clusters, and the evidence and exceptions that placement considers.
 
 use std::fmt;
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
+use verbund_model::resource::Network;
 use verbund_model::{ClusterName, EvidenceName, ExceptionName, OrgName, SiteName, TicketName, WorkloadName};
 use verbund_operations::apply;
 use verbund_operations::next_step::quoted;
@@ -187,6 +189,10 @@ pub enum WorkloadCommand {
         watch: bool,
     },
     Render(Render),
+    Standby {
+        #[arg(value_name = "WORKLOAD")]
+        name: WorkloadName,
+    },
     HandOver {
         #[arg(value_name = "WORKLOAD")]
         name: WorkloadName,
@@ -218,6 +224,12 @@ pub enum ClusterCommand {
     Cordon {
         #[arg(value_name = "CLUSTER")]
         name: ClusterName,
+    },
+    Update {
+        #[arg(value_name = "CLUSTER")]
+        name: ClusterName,
+        #[arg(long, value_name = "NETWORK=IP", required = true, value_parser = super::values::network_address)]
+        address: Vec<(Network, IpAddr)>,
     },
     Drain(ClusterDrain),
     Uncordon(ClusterUncordon),

@@ -119,7 +119,7 @@ fn commands_in_texts_exist() {
             for (at, _) in line.match_indices("verbund ") {
                 // Otherwise it is a path, a name or a part of a word.
                 let before = &line[..at];
-                let prose = ["of ", "von ", "-u "].iter().any(|word| before.ends_with(word));
+                let prose = ["of ", "von ", "-u ", "grant "].iter().any(|word| before.ends_with(word));
                 let begins = !prose && before.chars().next_back().is_none_or(|c| " `\"„(»".contains(c));
                 let words = if begins { named(&line[at + "verbund ".len()..]) } else { Vec::new() };
                 let mut command = &root;

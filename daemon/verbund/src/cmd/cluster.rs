@@ -1,11 +1,13 @@
 //! `verbund get clusters`, `verbund describe cluster`, `verbund cluster cordon` and `uncordon`: clusters with the
 //! measurements of their agents and their copies of workloads.
 
+use std::collections::BTreeMap;
+
 use serde_json::json;
 use verbund_client::from_resource;
-use verbund_model::resource::{Cluster, CopyRole, Lease, Placement};
+use verbund_model::resource::{Cluster, ClusterAddresses, CopyRole, Lease, Placement};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{ClusterName, Command};
+use verbund_model::{ClusterName, Command, WrittenResource};
 use verbund_operations::changes::{change, cordon};
 use verbund_operations::placing;
 use verbund_operations::resource::missing;
@@ -29,6 +31,15 @@ pub async fn run(app: &App, command: ClusterCommand) -> Result<Exit, Failure> {
         ClusterCommand::List => print_list(app, &client, Kind::Cluster).await,
         ClusterCommand::Show { name } => show(app, &client, &name).await,
         ClusterCommand::Cordon { name } => app.change(&client, cordon(name, true)).await,
+        ClusterCommand::Update { name, address } => {
+            let about = t!("about-cluster-addresses", cluster = name.to_string());
+            let mut all = ClusterAddresses { cluster: name, addresses: BTreeMap::new() };
+            for (network, address) in address {
+                all.addresses.entry(network).or_default().insert(address);
+            }
+            app.change(&client, change(about, Command::Apply { resource: WrittenResource::ClusterAddresses(all) }))
+                .await
+        }
         ClusterCommand::Drain(drain) => super::drain::run(app, drain).await,
         ClusterCommand::Uncordon(uncordon) => super::drain::uncordon(app, uncordon).await,
         ClusterCommand::Remove { name, confirm } => {

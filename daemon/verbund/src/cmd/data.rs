@@ -5,9 +5,10 @@ use std::time::Duration;
 use serde_json::json;
 use verbund_agent_core::{Clearing, DataObject, Question, WorkloadData};
 use verbund_api::wire::Answers;
+use verbund_model::resource::{CopyPhase, CopyRole, PlacedCopy};
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::data::{CopyData, at, left, named, taken};
-use verbund_operations::{asking, placing};
+use verbund_operations::{asking, database, placing};
 use verbund_texts::listed;
 use verbund_view::Table;
 
@@ -88,11 +89,14 @@ fn cells(data: &WorkloadData, has_copy: bool) -> Vec<[String; 4]> {
 /// Deletes the data that a workload left on a cluster when it moved away.
 pub async fn clear(app: &App, workload: &WorkloadName, cluster: &ClusterName, yes: bool) -> Result<Exit, Failure> {
     let client = app.client()?;
-    placing::workload(&client, workload).await?;
+    let described = placing::workload(&client, workload).await?;
+    let replication = database::replication(&client, &described).await?;
+    let kept = replication.as_ref().and_then(|replication| replication.copies.get(cluster)).filter(|copy| copy.kept);
     let placement = placing::placement(&client, workload).await?;
     let (name, place) = (workload.to_string(), cluster.to_string());
     let copy = placement.iter().flat_map(|placement| &placement.copies).find(|copy| copy.cluster == *cluster);
-    if let Some(copy) = copy {
+    let is_detached = replication.as_ref().is_some_and(|log| log.serving && log.follower().is_none());
+    if let Some(copy) = copy.filter(|copy| copy.role != CopyRole::Standby || !is_detached) {
         let role = placing::role(copy.role);
         return Err(Failure::new(t!("clear-wanted", workload = name, cluster = place, role = role)));
     }
@@ -101,21 +105,25 @@ pub async fn clear(app: &App, workload: &WorkloadName, cluster: &ClusterName, ye
         say(&t!("clear-nothing", workload = name, cluster = place));
         return Ok(Exit::Ok);
     };
-    say(&t!("clear-loses", workload = name.as_str(), cluster = place.as_str()));
-    let objects: Vec<String> = data.objects.iter().map(|object| format!("  {}", named(object))).collect();
-    say(&if objects.is_empty() { format!("  {}", t!("data-namespace-only")) } else { objects.join("\n") });
-    if let Some(ago) = left(&data) {
-        say(&t!("clear-left", ago = ago));
+    if copy.is_some() {
+        say(&t!("clear-standby", workload = name.as_str(), cluster = place.as_str()));
+    } else {
+        list_losses(&name, &place, &data);
+    }
+    if kept.is_some() {
+        say(&t!("clear-kept"));
     }
     app.confirm(&t!("confirm-clear", workload = name.as_str(), cluster = place.as_str()), yes)?;
-    let epoch = placement.map_or(0, |placement| placement.epoch);
+    let epoch = placement.as_ref().map_or(0, |placement| placement.epoch);
     let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch };
     let answers: Answers<WorkloadData> = asking::ask(&client, &Question::Clear(clearing), Some(cluster)).await?;
     taken(answers).map_err(unknown)?;
-    let gone = is_gone(&client, workload, cluster).await;
+    let gone = is_gone(&client, workload, cluster, copy.is_some()).await;
     app.output.value(&json!({ "workload": workload, "cluster": cluster, "removed": data, "gone": gone }), || {
         let command = format!("verbund describe workload {workload}");
-        let text = if gone {
+        let text = if gone && copy.is_some() {
+            t!("clear-done-standby", workload = name, cluster = place)
+        } else if gone {
             t!("clear-done", workload = name, cluster = place)
         } else {
             t!("clear-begun", workload = name, cluster = place, command = command)
@@ -125,10 +133,25 @@ pub async fn clear(app: &App, workload: &WorkloadName, cluster: &ClusterName, ye
     Ok(if gone { Exit::Ok } else { Exit::Unknown })
 }
 
-/// Waits up to a minute until the data is gone.
-async fn is_gone(client: &Client, workload: &WorkloadName, cluster: &ClusterName) -> bool {
+fn list_losses(workload: &str, cluster: &str, data: &WorkloadData) {
+    say(&t!("clear-loses", workload = workload, cluster = cluster));
+    let objects: Vec<String> = data.objects.iter().map(|object| format!("  {}", named(object))).collect();
+    say(&if objects.is_empty() { format!("  {}", t!("data-namespace-only")) } else { objects.join("\n") });
+    if let Some(ago) = left(data) {
+        say(&t!("clear-left", ago = ago));
+    }
+}
+
+/// Waits up to a minute until the data is gone. A standby gets a new database at once, so there it waits until the agent no
+/// longer reports a failure.
+async fn is_gone(client: &Client, workload: &WorkloadName, cluster: &ClusterName, is_standby: bool) -> bool {
+    let is_given_up = async || {
+        let is_kept = |copy: &PlacedCopy| copy.cluster == *cluster && matches!(copy.phase, CopyPhase::Failed { .. });
+        let placement = placing::placement(client, workload).await;
+        placement.is_ok_and(|placement| placement.is_none_or(|placement| !placement.copies.iter().any(is_kept)))
+    };
     for _ in 0..MAX_POLLS {
-        if at(client, workload, cluster).await == Ok(None) {
+        if (is_standby && is_given_up().await) || at(client, workload, cluster).await == Ok(None) {
             return true;
         }
         tokio::time::sleep(POLL_INTERVAL).await;

@@ -52,6 +52,7 @@ pub mod resource;
 mod role;
 pub mod secret;
 pub mod site;
+mod standby;
 pub mod status;
 mod suspend;
 mod task;

@@ -5,7 +5,8 @@ use verbund_machine::DryRun;
 use verbund_model::resource::CopyRole;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, Command, WorkloadName};
-use verbund_operations::moves::{Known, alive, known, losses, order_of_copies, without};
+use verbund_operations::database::{self, Successor};
+use verbund_operations::moves::{Known, alive, known, losses, order_of_copies, successor, without};
 use verbund_operations::placing;
 use verbund_operations::progress::Goal;
 use verbund_operations::volumes::Without;
@@ -23,13 +24,25 @@ pub async fn failover(app: &App, args: Failover) -> Result<Exit, Failure> {
     let client = app.client()?;
     let Failover { workload, to, accept_loss, follow, agreed } = args;
     let known = known(&client, &workload).await?;
-    let dry = client.plan_move(&workload, Move::Failover, to.as_ref()).await?.value;
-    say(&predicted(&known, &dry));
     let alive = alive(&client, known.1.as_ref()).await?;
-    let without = without(&client, &known, &dry, &say).await;
-    say(&losses(&known.0, &alive, without.as_ref()));
+    let waiting = database::replication(&client, &known.0).await?.as_ref().and_then(Successor::waiting);
+    let (without, successor) = match waiting.filter(|waiting| to.as_ref() == Some(&waiting.cluster)) {
+        // The workload is already placed there, so there is no move to plan.
+        Some(waiting) => (None, Some(waiting)),
+        None => {
+            let dry = client.plan_move(&workload, Move::Failover, to.as_ref()).await?.value;
+            say(&predicted(&known, &dry));
+            (without(&client, &known, &dry, &say).await, successor(&client, &known.0, &dry).await?)
+        }
+    };
+    let alive: Vec<String> = alive.into_iter().filter(|one| to.as_ref().is_none_or(|to| to.as_str() != one)).collect();
+    say(&losses(&known.0, &alive, without.as_ref(), successor.as_ref()));
     if !alive.is_empty() && !accept_loss {
         return Err(Failure::new(t!("failover-alive", clusters = alive.join(", "))).remedy(t!("failover-alive-remedy")));
+    }
+    if let Some(successor) = successor.filter(|successor| successor.loses_rows() && !accept_loss) {
+        return Err(Failure::new(t!("failover-rows", cluster = successor.cluster.to_string()))
+            .remedy(t!("failover-rows-remedy")));
     }
     volumes::agree(app, &t!("confirm-failover", workload = workload.to_string()), without.as_ref(), &agreed)?;
     let command = Command::Failover { workload: workload.clone(), to, accept_loss };

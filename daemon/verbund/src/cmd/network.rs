@@ -4,6 +4,9 @@
 use clap::ArgMatches;
 use serde::Serialize;
 use verbund_config::Config;
+use verbund_model::SiteName;
+use verbund_model::resource::Address;
+use verbund_operations::database::DatabaseConnection;
 use verbund_operations::network::{PeerNode, Peers};
 use verbund_texts::age;
 use verbund_view::{Cell, Table, Tone};
@@ -84,6 +87,10 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
     all.extend(config.listen.pki.iter().map(|l| inbound(&any, l, "TCP, HTTP/1.1", word("network-pki"))));
     let bundle = |l: &std::net::SocketAddr| inbound(&any, l, "TCP, TLS 1.3 (HTTP/2, HTTP/1.1)", word("network-bundle"));
     all.extend(config.listen.bundle.iter().map(bundle));
+    for protocol in ["UDP, DNS", "TCP, DNS"] {
+        let resolvers = word("network-names-from");
+        all.extend(config.listen.names.iter().map(|l| inbound(&resolvers, l, protocol, word("network-names"))));
+    }
     let outbound = |to: String, port, protocol, purpose| Connection {
         direction: "out",
         from: own.clone(),
@@ -108,7 +115,30 @@ fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
         let to = syslog.address.host.clone();
         all.push(outbound(to, syslog.address.port, "TCP, TLS (RFC 5425)", word("network-syslog")));
     }
+    for zone in peers.zones.iter().filter(|_| !config.update_key_files.is_empty()) {
+        let Some(server) = zone.updates.as_ref().and_then(|updates| updates.server.parse::<Address>().ok()) else {
+            continue;
+        };
+        let purpose = verbund_texts::within(lang, || t!("network-updates", zone = zone.name.to_string()));
+        all.push(outbound(server.host, server.port, "TCP, DNS (RFC 2136, TSIG)", purpose));
+    }
+    let site = peers.own_site.as_ref().or(config.site.as_ref());
+    all.extend(peers.databases.iter().filter_map(|database| replication(database, site?, lang)));
     all
+}
+
+/// Returns the connection to a database, if it begins or ends in a cluster of `site`. It does not pass this node.
+fn replication(database: &DatabaseConnection, site: &SiteName, lang: Lang) -> Option<Connection> {
+    let DatabaseConnection { workload, from, to, address } = database;
+    let (direction, _) = [("in", &to.0), ("out", &from.0)].into_iter().find(|(_, end)| *end == site)?;
+    Some(Connection {
+        direction,
+        from: format!("{} ({})", from.0, from.1),
+        to: format!("{} ({}, {})", to.0, to.1, address.host),
+        port: address.port,
+        protocol: "TCP, TLS (PostgreSQL, mutual)",
+        purpose: verbund_texts::within(lang, || t!("network-database", workload = workload.to_string())),
+    })
 }
 
 fn table(connections: &[Connection]) -> Table {
@@ -175,6 +205,18 @@ pub fn apart(ahead: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn replication_is_listed_at_both_of_its_sites() {
+        let place = |site: &str| (site.parse().unwrap(), format!("{site}-1").parse().unwrap());
+        let (workload, address) = ("fach".parse().unwrap(), "192.0.2.1:31432".parse().unwrap());
+        let database = DatabaseConnection { workload, from: place("sued"), to: place("nord"), address };
+        let at = |site: &str| replication(&database, &site.parse().unwrap(), Lang::En);
+        let inbound = at("nord").unwrap();
+        assert_eq!((inbound.direction, inbound.to.as_str(), inbound.port), ("in", "nord (nord-1, 192.0.2.1)", 31432));
+        assert_eq!(at("sued").unwrap().direction, "out");
+        assert_eq!(at("ost"), None);
+    }
 
     #[test]
     fn matrix_lists_every_listener() {

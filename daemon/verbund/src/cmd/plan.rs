@@ -62,7 +62,7 @@ fn value(one: &Planned) -> Value {
         "workload": one.workload.name, "plan": one.id, "index": one.dry.index, "fields": fields,
         "before": one.before, "after": one.dry.plan.placement, "changed": one.dry.plan.changed,
         "report": one.dry.plan.report, "closed": one.dry.closed, "secrets": one.secrets,
-        "volumesThatStay": claims::undeclared(&one.workload.spec.manifests),
+        "volumesThatStay": claims::staying(&one.workload.spec),
     });
     if let Some(tried) = &one.server {
         value["server"] = json!(tried);

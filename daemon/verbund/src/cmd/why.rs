@@ -7,7 +7,7 @@ use verbund_errors::phrase;
 use verbund_machine::planner::{ClusterReport, Reason, Report};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_operations::why::failed;
-use verbund_operations::{placing, resource, volumes};
+use verbund_operations::{database, placing, resource, volumes};
 use verbund_texts::both;
 use verbund_view::{Paint, Table, Tone};
 
@@ -28,7 +28,7 @@ pub async fn run(app: &App, why: Why) -> Result<Exit, Failure> {
         }
     }
     let workload = placing::workload(&client, &why.workload).await?;
-    let volumes = claims::undeclared(&workload.spec.manifests);
+    let volumes = claims::staying(&workload.spec);
     let value =
         json!({ "index": read.index, "report": report, "reasons": reasons(&report), "volumesThatStay": volumes });
     app.output.value(&value, || screen(&report, app.output.paint()) + &volumes::note(&workload))?;
@@ -78,6 +78,9 @@ pub fn screen(report: &Report, paint: Paint) -> String {
         for row in table.render().lines() {
             text += &format!("  {row}\n");
         }
+    }
+    if let Some(missing) = database::missing_operator(report) {
+        text += &format!("\n{missing}\n");
     }
     text
 }

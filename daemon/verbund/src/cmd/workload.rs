@@ -33,6 +33,7 @@ use crate::t;
 pub async fn run(app: &App, command: WorkloadCommand) -> Result<Exit, Failure> {
     match command {
         WorkloadCommand::Render(of) => render(app, &of).await,
+        WorkloadCommand::Standby { name } => super::standby::run(app, &name).await,
         WorkloadCommand::HandOver { name, organisation, confirm } => hand_over(app, name, organisation, &confirm).await,
         WorkloadCommand::Clear { name, cluster, confirm } => data::clear(app, &name, &cluster, confirm.yes).await,
         WorkloadCommand::List => {

@@ -41,7 +41,7 @@ impl Site {
 }
 
 /// Founds a federation at nord, where dataport runs software, and admits sued, which akdb operates.
-fn two_sites(cli: &UserCli) -> ([Site; 2], [Running; 2]) {
+pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Running; 2]) {
     let coordinators = [cli.key("coordinator", "c1"), cli.key("coordinator", "c2")];
     let (anna, bert) = (cli.key("user", "anna"), cli.key("user", "bert"));
     let (nord, sued) = (Site::new(cli, "nord"), Site::new(cli, "sued"));

@@ -19,11 +19,14 @@ const NAME: &str = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$";
 const TIME: &str = "^([01][0-9]|2[0-3]):[0-5][0-9]$|^24:00$";
 
 /// Minimum and maximum of fields that the schema does not limit: of a number, or of the length of a list.
-const BOUNDS: [(&str, u64, u64); 13] = [
+const BOUNDS: [(&str, u64, u64); 16] = [
+    ("spec.data.wait", 0, limits::MAX_DATA_WAIT as u64),
     ("spec.maintenance.freezes", 0, limits::MAX_FREEZES),
     ("spec.maintenance.windows", 0, limits::MAX_WINDOWS),
     ("spec.manifests", 0, limits::MAX_MANIFESTS),
     ("spec.mode.parallel.copies", 1, limits::MAX_COPIES as u64),
+    ("spec.names", 0, limits::MAX_NAMES),
+    ("spec.names[].ttl", 1, limits::MAX_TTL as u64),
     ("spec.priority", 0, u16::MAX as u64),
     ("spec.requirements.amounts.extended", 0, limits::MAX_LIST),
     ("spec.requirements.ingressClasses", 0, limits::MAX_LIST),
@@ -154,6 +157,7 @@ impl Field<'_> {
             (Some(NAME), _) => "name",
             (Some(TIME), _) => "time",
             (_, Some("date")) => "date",
+            (Some(_), None) if self.path.ends_with(".host") => "host",
             (None, None) => "text",
             other => panic!("{}: no type is known for {other:?}", self.path),
         };
@@ -209,6 +213,7 @@ fn defaults() -> Value {
             "kinds": [{"version": "v1", "kind": "Service"}],
         },
         "mode": {"parallel": {"copies": 1}}, "stopBudget": 1, "failover": "ask", "manifests": [],
+        "data": {"postgres": "db"}, "names": [{"host": "kfz.example"}],
     }});
     let workload: Workload = serde_json::from_value(least).unwrap();
     serde_json::to_value(workload).unwrap()

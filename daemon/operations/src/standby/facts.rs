@@ -1,0 +1,153 @@
+//! Reads what the checks of standbys need.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use verbund_agent_core::TriedObject;
+use verbund_machine::planner::Report;
+use verbund_model::resource::{
+    Cluster, ClusterAddresses, CopyRole, Data, DnsZone, Millis, PlacedCopy, Placement, Replication, SealedSecret,
+    ServedName, Standby, Workload,
+};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{ClusterName, HostName, OrgName, WorkloadName};
+
+use crate::client::{Client, now};
+use crate::failure::Failure;
+use crate::lists::Lists;
+use crate::silence::Silences;
+use crate::{from_resource, plan, t};
+
+/// The fields of a workload that the checks on the state need. It has no manifests, because these are large.
+pub struct Outline {
+    pub name: WorkloadName,
+    pub organisation: OrgName,
+    pub standby: Option<Standby>,
+    pub rpo: u32,
+    pub data: Option<Data>,
+    pub names: Vec<ServedName>,
+}
+
+impl Outline {
+    #[must_use]
+    pub fn of(workload: &Workload) -> Self {
+        let (name, organisation, spec) = (workload.name.clone(), workload.organisation.clone(), &workload.spec);
+        Self {
+            name,
+            organisation,
+            standby: spec.standby,
+            rpo: spec.rpo,
+            data: spec.data.clone(),
+            names: spec.names.clone(),
+        }
+    }
+
+    /// Reads the workloads that demand a standby and are not being deleted.
+    pub async fn with_standby(lists: &impl Lists) -> Result<Vec<Self>, Failure> {
+        let all = lists.parts(Kind::Workload, &["organisation", "standby", "rpo", "data", "names"]).await?;
+        let wanted = all.iter().filter(|one| !one.spec["standby"].is_null() && one.status["deleting"] != true);
+        wanted.map(|one| Self::parse(one)).collect()
+    }
+
+    fn parse(workload: &Resource) -> Result<Self, Failure> {
+        let spec = &workload.spec;
+        Ok(Self {
+            name: workload.metadata.name.parse()?,
+            organisation: Deserialize::deserialize(&spec["organisation"])?,
+            standby: Deserialize::deserialize(&spec["standby"])?,
+            rpo: Deserialize::deserialize(&spec["rpo"])?,
+            data: Deserialize::deserialize(&spec["data"])?,
+            names: Option::deserialize(&spec["names"])?.unwrap_or_default(),
+        })
+    }
+}
+
+/// The part of the state that decides whether standbys are ready.
+#[derive(Default)]
+pub struct Facts {
+    pub now: Millis,
+    pub silences: Silences,
+    pub clusters: Vec<Rc<Cluster>>,
+    pub placements: BTreeMap<WorkloadName, Rc<Placement>>,
+    pub replications: BTreeMap<WorkloadName, Rc<Replication>>,
+    pub zones: BTreeMap<HostName, Rc<DnsZone>>,
+    pub addresses: BTreeMap<ClusterName, Rc<ClusterAddresses>>,
+}
+
+impl Facts {
+    /// Reads what these workloads need besides their placements. Daemons of earlier releases do not know the kinds for `data`
+    /// and `names`, so these are read only if a workload uses them.
+    pub async fn read(
+        lists: &impl Lists,
+        workloads: &[Outline],
+        placements: impl IntoIterator<Item = Rc<Placement>>,
+        clusters: Vec<Rc<Cluster>>,
+        silences: Silences,
+    ) -> Result<Self, Failure> {
+        let placements = placements.into_iter().map(|one| (one.workload.clone(), one)).collect();
+        let mut facts = Self { now: now(), silences, clusters, placements, ..Self::default() };
+        if workloads.iter().any(|workload| workload.data.is_some()) {
+            facts.replications = by_key(lists, Kind::Replication, |one: &Replication| one.workload.clone()).await?;
+        }
+        if workloads.iter().any(|workload| !workload.names.is_empty()) {
+            facts.zones = by_key(lists, Kind::Zone, |one: &DnsZone| one.name.clone()).await?;
+            facts.addresses =
+                by_key(lists, Kind::ClusterAddresses, |one: &ClusterAddresses| one.cluster.clone()).await?;
+        }
+        Ok(facts)
+    }
+
+    /// Returns the standby of a workload. During a move there can be two, and the one with the database counts.
+    #[must_use]
+    pub fn standby(&self, workload: &WorkloadName) -> Option<&PlacedCopy> {
+        let replica = self.replications.get(workload).and_then(|replication| replication.standby.as_ref());
+        let standbys = self.placements.get(workload)?.copies.iter().filter(|copy| copy.role == CopyRole::Standby);
+        standbys.min_by_key(|copy| Some(&copy.cluster) != replica)
+    }
+}
+
+async fn by_key<K: Ord, T: DeserializeOwned + 'static>(
+    lists: &impl Lists,
+    kind: Kind,
+    key: impl Fn(&T) -> K,
+) -> Result<BTreeMap<K, Rc<T>>, Failure> {
+    Ok(lists.all_typed::<T>(kind).await?.into_iter().map(|one| (key(&one), one)).collect())
+}
+
+/// What the full check of one workload needs besides the [`Facts`].
+pub struct Details {
+    pub workload: Workload,
+    pub secrets: Vec<SealedSecret>,
+    /// When the last drill that the state still contains began.
+    pub last_drill: Option<Millis>,
+    /// The result of each placement rule, or why it is unknown.
+    pub report: Result<Report, String>,
+    /// The answer of the standby's API server, or why there is none. `None` if it was not asked.
+    pub tried: Option<Result<Vec<TriedObject>, String>>,
+}
+
+impl Details {
+    /// Reads the workload's secrets and drills. Does not ask the API server.
+    pub async fn read(lists: &impl Lists, workload: Workload, report: Result<Report, String>) -> Result<Self, Failure> {
+        let is_own = |one: &&Rc<Resource>| one.spec["workload"] == workload.name.as_str();
+        let secrets = if workload.spec.sealed().next().is_some() { lists.all(Kind::Secret).await? } else { Vec::new() };
+        let secrets = secrets.iter().filter(is_own).map(|one| from_resource(one)).collect::<Result<_, _>>()?;
+        let changes = lists.all(Kind::Change).await?;
+        let is_drill = |one: &&Rc<Resource>| one.spec["description"].as_str().is_some_and(verbund_texts::is_drill);
+        let drills = changes.iter().filter(is_own).filter(is_drill);
+        let last_drill = drills.filter_map(|one| crate::silence::millis(&one.metadata.created)).max();
+        Ok(Self { workload, secrets, last_drill, report, tried: None })
+    }
+
+    /// Asks the API server of the standby whether it would accept the workload as an active copy.
+    pub async fn try_manifests(&mut self, client: &Client, standby: &ClusterName) {
+        let answers = plan::try_at(client, &self.workload, standby).await;
+        self.tried = Some(match answers.map(|answers| answers.into_iter().next()) {
+            Err(failure) => Err(failure.problem().to_owned()),
+            Ok(Some(plan::Tried { failed: Some(failed), .. })) => Err(failed.detail),
+            Ok(answer) => answer.and_then(|answer| answer.found).ok_or_else(|| t!("standby-copy-silent")),
+        });
+    }
+}

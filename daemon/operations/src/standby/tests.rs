@@ -1,0 +1,155 @@
+use std::rc::Rc;
+
+use serde_json::{Value, json};
+use verbund_model::resource::Workload;
+
+use super::*;
+use crate::database::tests::{cluster, replication, workload};
+
+const NOW: Millis = 1_790_000_000_000;
+
+/// The workload `fach` at `nord-1`, with a standby at `sued-1` that lacks nothing.
+struct Scene {
+    facts: Facts,
+    details: Details,
+}
+
+impl Scene {
+    fn new(manifests: &[Value]) -> Self {
+        let workload: Workload = workload(&[&[cluster("db")], manifests].concat());
+        let tried = json!({ "cluster": "sued-1", "site": "sued", "holds": "standby", "tried": [], "score": null });
+        let report = json!({ "workload": "fach", "refused": null, "choices": [], "lacks": [], "sought": "active", "clusters": [tried] });
+        let report = Ok(serde_json::from_value(report).unwrap());
+        let details = Details { workload, secrets: Vec::new(), last_drill: None, report, tried: Some(Ok(Vec::new())) };
+        let mut scene = Self { facts: Facts { now: NOW, ..Facts::default() }, details };
+        scene.standby(json!("ready"), NOW);
+        scene.replicate(replication("current", Some(1)));
+        scene
+    }
+
+    fn standby(&mut self, phase: Value, since: Millis) {
+        let copy = |cluster: &str, role: &str, phase: Value| json!({ "cluster": cluster, "role": role, "epoch": 1, "generation": 1, "since": since, "phase": phase });
+        let copies = [copy("nord-1", "active", json!("ready")), copy("sued-1", "standby", phase)];
+        let placement = json!({ "workload": "fach", "epoch": 1, "copies": copies, "waiting": null, "target": null,
+            "cause": "applied", "home": null, "change": "chg-1" });
+        self.facts.placements.insert("fach".parse().unwrap(), Rc::new(serde_json::from_value(placement).unwrap()));
+    }
+
+    fn replicate(&mut self, replication: Replication) {
+        self.facts.replications.insert(replication.workload.clone(), Rc::new(replication));
+    }
+
+    fn assess(&self) -> Readiness {
+        assess(&self.facts, &Outline::of(&self.details.workload), Some(&self.details))
+    }
+
+    /// Returns the state and the text of the worst check about a subject.
+    fn worst(&self, subject: Subject) -> (State, String) {
+        let checks = self.assess().checks.into_iter().filter(|check| check.subject == subject);
+        checks.max_by_key(|check| check.state).map(|check| (check.state, check.text())).unwrap()
+    }
+
+    /// Returns true if `status` would warn.
+    fn warns(&self) -> bool {
+        assess(&self.facts, &Outline::of(&self.details.workload), None).checks.iter().any(|check| check.warns)
+    }
+}
+
+#[test]
+fn current_standby_is_ready() {
+    let scene = Scene::new(&[]);
+    assert_eq!((scene.assess().verdict(), scene.assess().exit(), scene.warns()), (State::Ready, Exit::Ok, false));
+}
+
+#[test]
+fn detached_standby_loses_rows_since_its_time() {
+    let mut scene = Scene::new(&[]);
+    scene.replicate(replication("detached", Some(NOW - 5_000)));
+    assert!(scene.worst(Subject::Data).1.contains(&local(NOW - 5_000)));
+    assert_eq!((scene.assess().exit(), scene.warns()), (Exit::CheckFailed, true));
+}
+
+#[test]
+fn database_without_replication_loses_data() {
+    let mut scene = Scene::new(&[]);
+    scene.facts.replications.clear();
+    assert_eq!((scene.assess().exit(), scene.warns()), (Exit::CheckFailed, true));
+}
+
+#[test]
+fn status_accepts_asynchronous_replication_only_with_an_rpo() {
+    let mut scene = Scene::new(&[]);
+    scene.replicate(replication("streaming", Some(1)));
+    assert!(scene.warns());
+    scene.details.workload.spec.rpo = 30;
+    assert_eq!((scene.assess().exit(), scene.warns()), (Exit::CheckFailed, false));
+}
+
+#[test]
+fn kept_database_names_the_command_that_deletes_it() {
+    let (mut scene, mut kept) = (Scene::new(&[]), replication("detached", Some(1)));
+    kept.copies.get_mut(&"sued-1".parse::<ClusterName>().unwrap()).unwrap().kept = true;
+    scene.replicate(kept);
+    let names_it = |check: &Check| check.warns && check.text().contains("verbund delete data fach --cluster sued-1");
+    assert!(scene.assess().checks.iter().any(names_it));
+}
+
+#[test]
+fn status_warns_about_a_start_only_after_a_minute() {
+    let mut scene = Scene::new(&[]);
+    let starting = json!({ "starting": { "reason": "image missing" } });
+    scene.standby(starting.clone(), NOW - START_MS);
+    assert_eq!((scene.assess().exit(), scene.warns()), (Exit::Warnings, false));
+    scene.standby(starting, NOW - START_MS - 1);
+    assert!(scene.warns() && scene.worst(Subject::Copy).1.contains("image missing"));
+}
+
+#[test]
+fn missing_answers_are_never_ready() {
+    let changes: [fn(&mut Scene); 3] = [
+        |scene| scene.standby(json!("pending"), NOW),
+        |scene| scene.details.tried = Some(Err("no answer".to_owned())),
+        |scene| scene.details.report = Err("no answer".to_owned()),
+    ];
+    for change in changes {
+        let mut scene = Scene::new(&[]);
+        change(&mut scene);
+        assert_eq!((scene.assess().verdict(), scene.assess().exit()), (State::Unknown, Exit::Warnings));
+    }
+}
+
+#[test]
+fn refused_object_is_a_gap() {
+    let mut scene = Scene::new(&[]);
+    let outcome = TryOutcome::Refused { reason: "denied by policy".to_owned() };
+    scene.details.tried =
+        Some(Ok(vec![TriedObject { object: "Deployment web".to_owned(), outcome, warnings: vec![] }]));
+    let (state, text) = scene.worst(Subject::Manifests);
+    assert!(state == State::Gap && text.contains("Deployment web") && text.contains("denied by policy"), "{text}");
+}
+
+fn ingress(annotations: Value) -> Value {
+    json!({ "apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": { "name": "web", "annotations": annotations },
+        "spec": { "tls": [{ "secretName": "tls" }] } })
+}
+
+#[test]
+fn readable_certificate_is_checked_for_its_end() {
+    let state = |year: i32| {
+        let mut parameters = rcgen::CertificateParams::new(["fach.example".to_owned()]).unwrap();
+        parameters.not_after = rcgen::date_time_ymd(year, 1, 1);
+        let pem = parameters.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap().pem();
+        let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "tls" }, "stringData": { "tls.crt": pem } });
+        Scene::new(&[ingress(json!({})), secret]).worst(Subject::Certificate).0
+    };
+    assert_eq!((state(2027), state(2026)), (State::Ready, State::Gap));
+}
+
+#[test]
+fn cert_manager_must_issue_at_the_standby() {
+    let state = |objects: &[Value]| Scene::new(objects).worst(Subject::Certificate).0;
+    assert_eq!(state(&[ingress(json!({ "cert-manager.io/cluster-issuer": "acme" }))]), State::Gap);
+    let certificate = json!({ "apiVersion": "cert-manager.io/v1", "kind": "Certificate",
+        "metadata": { "name": "web", "annotations": { "verbund.de/role": "both" } }, "spec": { "secretName": "tls" } });
+    assert_eq!(state(&[ingress(json!({})), certificate]), State::Unchecked);
+}

@@ -1,0 +1,58 @@
+### Databases and DNS names that follow a workload.
+
+kind-replications = Replication of databases
+kind-zones = DNS zones
+kind-cluster-addresses = Addresses of clusters
+column-primary = Primary
+column-zone-network = Network
+column-name-servers = Name servers
+column-updates = Updates to
+workload-database = Database
+workload-database-value = { $name } (PostgreSQL, replicated to the standby)
+workload-names = DNS names
+words-host = { $got } is not a DNS name such as fach.example. Use a-z, 0-9, '-' and dots between the labels, without a final dot
+waiting-return = waits until { $until } for the lost copy to return (data.wait)
+
+replica-detached = does not receive rows
+replica-streaming = receives rows asynchronously
+replica-joining = synchronous, still catching up
+replica-current = synchronous, has every acknowledged row
+
+database-format = { $workload }: { $field } needs log format { $format }, but the federation uses format { $current }
+database-no-operator = { $workload } needs the CloudNativePG operator, which is missing on { $clusters }. Ask the Plattformbetreiber there to install it.
+database-ca-sealed = { $workload }: the CA of its database is sealed as the secret { $secret } for { $sites }.
+database-ca-sites = { $workload }: only { $sites } can open the CA of its database. To seal it for another site, run this at one of them: verbund secret reseal { $secret } --workload { $workload } --data-dir DIR --to SITE
+database-ca-keys = the secret { $secret } must be the CA of the database, with the keys ca.crt and ca.key, but it has { $keys }
+database-ca-keys-remedy = Set both keys with "verbund secret set". Or delete the secret, and apply creates a CA: verbund delete secret { $secret }
+database-ca-unusable = the Secret { $secret } is the CA of the database, but its key { $key } is missing or is not a PEM block "{ $label }"
+database-ca-unusable-remedy = CloudNativePG needs an EC key in SEC1 form; "openssl ec -in ca.key" converts one. Or remove the Secret from the manifests, and apply creates a CA.
+
+did-apply-zone = set the DNS zone { $name } for { $organisations }
+did-apply-addresses = set the addresses of { $cluster } to { $addresses }
+did-database-serving = reported that the database of { $workload } on { $cluster } accepts writes
+did-database-reachable = reported the address { $address } for the database of { $workload } on { $cluster }
+did-database-standby = reported the state of the standby database of { $workload }: { $state }
+did-database-demoted = reported that the database of { $workload } on { $cluster } has stopped for a planned move
+did-database-discarded = discarded the database of { $workload } on { $cluster }, to copy it again
+
+rows-all = The database on { $cluster } has every acknowledged row.
+rows-last = The database on { $cluster } may lack the last rows.
+rows-since = The database on { $cluster } may lack all rows written since { $since }.
+rows-none = { $cluster } has no usable copy of the database.
+failover-rows = a failover to { $cluster } may lose acknowledged rows, and you have not accepted that
+failover-rows-remedy = Wait until the lost site returns, or accept the loss with --accept data-loss. The old database is then kept until you delete it.
+incident-awaits-rows = Your decision is needed. Wait until the copy returns, or give up the missing rows with "{ $command }".
+page-accept-rows = Accept the loss of the rows that the database on { $cluster } lacks. The old database is kept until you delete it.
+clear-kept = This database was kept at a failover, because it may contain acknowledged rows that the active database lacks.
+clear-done-standby = The database of { $workload } on { $cluster } is given up. The standby copies the active database again.
+network-database = replication of the database of { $workload }, between clusters
+
+about-cluster-addresses = set the addresses of the cluster { $cluster }
+words-network-address = { $got } is not NETWORK=IP, such as internet=192.0.2.1. The networks are { $all }
+help-cluster-update = Set the addresses to which the DNS names of workloads on a cluster lead
+help-cluster-update_name = Name of the cluster.
+help-cluster-update_address = IP address of its ingress in a network; can be repeated. Replaces all its addresses.
+clear-standby = This permanently deletes the database of { $workload } at its standby { $cluster }, if it cannot follow the active one.
+network-names = DNS names of workloads
+network-names-from = DNS resolvers
+network-updates = updates of the DNS zone { $zone }

@@ -1,0 +1,122 @@
+//! Applies a workload with a database, and fails it over to a standby that lacks rows.
+
+use serde_json::{Value, json};
+
+use crate::cli::json;
+use crate::two_clusters::{Page, Scene, TestCluster, workload};
+
+/// Returns a workload with the database `db`, and these objects.
+fn with_database(objects: &[Value]) -> Value {
+    let cluster = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" },
+        "spec": { "instances": 1, "storage": { "size": "1Gi" } } });
+    let mut spec = workload(&[&[cluster], objects].concat());
+    spec["data"] = json!({ "postgres": "db" });
+    spec
+}
+
+fn get(scene: &Scene, what: &str) -> Value {
+    json(&scene.run("anna", &format!("get {what} -o json")).expect(0))
+}
+
+/// Returns a Secret with a CA that openssl has created.
+fn own_authority(scene: &Scene) -> Value {
+    let openssl = |arguments: &str| {
+        let mut command = std::process::Command::new("openssl");
+        let output = command.args(arguments.split(' ')).current_dir(scene.cli.path("")).output();
+        assert!(output.expect("this test needs openssl: apt install openssl").status.success(), "{arguments}");
+    };
+    openssl("ecparam -name prime256v1 -genkey -noout -out ca.key");
+    openssl("req -x509 -key ca.key -subj /CN=own -out ca.crt");
+    let read = |name: &str| std::fs::read_to_string(scene.cli.path(name)).unwrap();
+    json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "db-sites-ca" },
+        "stringData": { "ca.crt": read("ca.crt"), "ca.key": read("ca.key") } })
+}
+
+#[test]
+fn apply_creates_the_ca_once_and_names_the_missing_operator() {
+    let scene = Scene::new();
+    let _nord = scene.agent("nord-1", &TestCluster::new("192.0.2.1", false));
+    let _sued = scene.agent("sued-1", &TestCluster::new("192.0.2.2", true));
+    let mut wrong = with_database(&[]);
+    wrong["manifests"][1]["spec"]["minSyncReplicas"] = 1.into();
+    let said = scene.apply("anna", "Workload", "fach", &wrong).expect(1);
+    assert!(said.talk.contains("minSyncReplicas"), "{}", said.all());
+    assert_eq!(get(&scene, "workloads")["items"], json!([]), "a refused workload is not created in part");
+
+    let file = scene.document("Workload", "fach", &with_database(&[]));
+    let plan = json(&scene.run("anna", &format!("plan -f {file} -o json")).expect(5));
+    assert_eq!(plan[0]["volumesThatStay"], json!([]));
+    let said = scene.run("anna", &format!("apply -f {file} --plan {}", plan[0]["plan"].as_str().unwrap())).expect(0);
+    let missing = "CloudNativePG operator, which is missing on nord-1";
+    assert!(said.talk.contains(missing) && said.out.contains("created"), "{}", said.all());
+    assert!(scene.run("anna", "why fach").out.contains(missing));
+    let spec = &get(&scene, "workloads fach")["spec"];
+    assert_eq!((&spec["secrets"], &spec["failover"]), (&json!(["db-sites-ca"]), &json!("automatic")));
+    assert_eq!(spec["requirements"]["kinds"], json!([]));
+    let created = get(&scene, "secrets fach.db-sites-ca");
+    assert_eq!((&created["spec"]["keys"], &created["spec"]["delegated"]), (&json!(["ca.crt", "ca.key"]), &json!(true)));
+    assert!(created["spec"]["recipients"]["nord"].is_object(), "nord may install the operator later");
+
+    for flags in ["", " --renew-secrets"] {
+        assert!(scene.run("anna", &format!("apply -f {file}{flags}")).expect(0).out.contains("unchanged"));
+    }
+    assert_eq!(get(&scene, "secrets fach.db-sites-ca"), created);
+    scene.run("anna", &format!("plan -f {file}")).expect(0);
+
+    let own = with_database(&[own_authority(&scene)]);
+    for spec in [&own, &own, &with_database(&[])] {
+        scene.apply("anna", "Workload", "fach", spec).expect(0);
+        let sealed = &get(&scene, "secrets fach.db-sites-ca")["spec"];
+        assert_eq!((&sealed["revision"], &sealed["delegated"]), (&json!(2), &json!(false)));
+        assert!(!get(&scene, "workloads fach").to_string().contains("ca.key"));
+    }
+}
+
+#[test]
+fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
+    let scene = Scene::new();
+    let (nord, sued) = (TestCluster::new("192.0.2.1", true), TestCluster::new("192.0.2.2", true));
+    let at_nord = scene.agent("nord-1", &nord);
+    scene.apply("anna", "Workload", "fach", &with_database(&[])).expect(0);
+    scene.until("get replications", |said| said.out.contains("nord-1"));
+    scene.check(3, "data", "dataLoss", "there is no standby");
+    let _at_sued = scene.agent("sued-1", &sued);
+    scene.check(3, "copy", "ready", "");
+    nord.set_replicating(true);
+    scene.check(0, "data", "ready", "every acknowledged row");
+    assert_eq!(scene.warning(), None);
+    let rules = format!("node firewall-rules --config {}", scene.cli.text("nord.yaml"));
+    scene.until(&rules, |said| {
+        said.out.contains("nord (nord-1, 192.0.2.1)") && said.out.contains("sued (sued-1, 192.0.2.2)")
+    });
+    let said = scene.run("anna", "delete data fach --cluster sued-1 --yes").expect(1);
+    assert!(said.talk.contains("has a copy on"), "a standby that follows keeps its database: {}", said.all());
+
+    let page = Page::open(&scene.cli);
+    page.shows("/workloads/fach", "has every acknowledged row");
+
+    nord.set_replicating(false);
+    let since = "may lack all rows written since";
+    scene.check(3, "data", "dataLoss", since);
+    assert!(scene.warning().unwrap().contains(since));
+    page.shows("/workloads/fach", since);
+    drop(at_nord);
+    let said = scene.until("status", |said| said.out.contains("verbund failover fach --accept data-loss"));
+    assert!(said.out.contains("may lack the rows written since"), "{}", said.all());
+    let said = scene.run("anna", "failover fach --yes").expect(1);
+    assert!(said.talk.contains(since) && said.talk.contains("--accept data-loss"), "{}", said.all());
+    page.shows("/workloads/fach/move?how=failover", "Accept the loss of the rows");
+    let answer = page.send("POST /workloads/fach/move", "how=failover");
+    assert!(answer.contains("may lose acknowledged rows"), "{answer}");
+    assert_eq!(get(&scene, "replications fach")["status"]["primary"], "nord-1");
+    scene.run("anna", "failover fach --yes --accept data-loss").expect(0);
+
+    let _at_nord = scene.agent("nord-1", &nord);
+    scene.check(3, "data", "gap", "verbund delete data fach --cluster nord-1");
+    scene.check(3, "copy", "gap", "kept");
+    let said = scene.run("anna", "delete data fach --cluster nord-1 --yes").expect(0);
+    assert!(said.talk.contains("may contain acknowledged rows"), "{}", said.all());
+    scene.check(3, "copy", "ready", "");
+    sued.set_replicating(true);
+    scene.check(0, "data", "ready", "");
+}

@@ -1,0 +1,147 @@
+//! A simulated cluster with a stand-in for CloudNativePG, and an API server that can reject a kind.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+
+use serde_json::{Value, json};
+use verbund_agent_core::postgres::DatabaseReading;
+use verbund_agent_core::{
+    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, Object, ObjectKey, Observed, Scope,
+    TryOutcome,
+};
+use verbund_agent_simulated::{ApiError, Shape, Simulated};
+use verbund_model::WorkloadName;
+use verbund_model::resource::Data;
+
+pub struct TestCluster {
+    pub simulated: Simulated,
+    /// The address of its load balancers.
+    address: &'static str,
+    /// The last `Cluster` that was applied.
+    database: Mutex<Option<Value>>,
+    /// True while its primary replicates to the other site.
+    replicates: AtomicBool,
+    rejected: Mutex<Option<&'static str>>,
+}
+
+impl TestCluster {
+    pub fn new(address: &'static str, has_operator: bool) -> Arc<Self> {
+        let kind = ObjectKey::new("postgresql.cnpg.io/v1", "Cluster", None, "").kind;
+        let kinds = has_operator.then_some((kind, Scope::Namespaced)).into_iter().collect();
+        let simulated = Simulated::new(Shape { kinds, ..Shape::default() });
+        Arc::new(Self {
+            simulated,
+            address,
+            database: Mutex::default(),
+            replicates: false.into(),
+            rejected: Mutex::default(),
+        })
+    }
+
+    /// Lets its primary report a standby that has every row. Switch it on only once the standby has a database.
+    pub fn set_replicating(&self, replicates: bool) {
+        self.replicates.store(replicates, Ordering::SeqCst);
+    }
+
+    /// Lets the API server reject all objects of a kind, or none.
+    pub fn reject(&self, kind: Option<&'static str>) {
+        *self.rejected.lock().unwrap() = kind;
+    }
+
+    fn rejection(&self, object: &Object) -> Option<String> {
+        (*self.rejected.lock().unwrap() == Some(object.key.kind.kind.as_str())).then(|| "denied by policy".to_owned())
+    }
+
+    /// Returns the metrics of a database in which nobody writes.
+    fn metrics(&self, spec: &Value) -> String {
+        let (postgres, writable) = (&spec["postgresql"], spec["replica"]["primary"] == spec["replica"]["self"]);
+        let follows = postgres["parameters"]["verbund.standby"].is_string() && self.replicates.load(Ordering::SeqCst);
+        let round = postgres["parameters"]["verbund.round"].as_str().filter(|_| postgres["synchronous"].is_object());
+        let values = [
+            ("writable", if writable { "1" } else { "0" }),
+            ("position", "100"),
+            ("flushed", if follows { "100" } else { "-1" }),
+            ("round", round.unwrap_or("-1")),
+            ("receiving", if writable { "0" } else { "1" }),
+        ];
+        values.map(|(name, value)| format!("cnpg_verbund_replica_{name} {value}\n")).concat()
+    }
+}
+
+impl Driver for TestCluster {
+    type Error = ApiError;
+
+    async fn apply(&self, workload: &WorkloadName, object: &Object) -> Result<(), ApiError> {
+        if let Some(reason) = self.rejection(object) {
+            return Err(ApiError::Refused(reason));
+        }
+        self.simulated.apply(workload, object).await?;
+        if object.key.kind.group == Data::GROUP {
+            *self.database.lock().unwrap() = Some(object.body.clone());
+        }
+        Ok(())
+    }
+
+    async fn dry_run(&self, workload: &WorkloadName, object: &Object) -> Result<(TryOutcome, Vec<String>), ApiError> {
+        match self.rejection(object) {
+            Some(reason) => Ok((TryOutcome::Refused { reason }, Vec::new())),
+            None => self.simulated.dry_run(workload, object).await,
+        }
+    }
+
+    async fn delete(&self, workload: &WorkloadName, key: &ObjectKey) -> Result<(), ApiError> {
+        self.simulated.delete(workload, key).await?;
+        if key.kind.group == Data::GROUP {
+            *self.database.lock().unwrap() = None;
+        }
+        Ok(())
+    }
+
+    async fn database(&self, _: &WorkloadName, _: &Data) -> Result<DatabaseReading, ApiError> {
+        let Some(cluster) = self.database.lock().unwrap().clone() else { return Ok(DatabaseReading::default()) };
+        let status = json!({ "loadBalancer": { "ingress": [{ "ip": self.address }] } });
+        let service = json!({ "spec": { "ports": [{ "port": 5432 }] }, "status": status });
+        Ok(DatabaseReading { pod: None, metrics: Some(Ok(self.metrics(&cluster["spec"]))), service: Some(service) })
+    }
+
+    async fn measure(&self) -> Result<Measured, ApiError> {
+        self.simulated.measure().await
+    }
+
+    async fn present(&self) -> Result<BTreeSet<WorkloadName>, ApiError> {
+        self.simulated.present().await
+    }
+
+    async fn observe(&self, wanted: &BTreeMap<WorkloadName, BTreeSet<ObjectKey>>) -> Result<Observed, ApiError> {
+        self.simulated.observe(wanted).await
+    }
+
+    async fn changed(&self) -> BTreeSet<WorkloadName> {
+        self.simulated.changed().await
+    }
+
+    async fn delete_pods(&self, workload: &WorkloadName, grace: u32) -> Result<(), ApiError> {
+        self.simulated.delete_pods(workload, grace).await
+    }
+
+    async fn volume_claims(&self, workload: &WorkloadName) -> Result<Vec<Value>, ApiError> {
+        self.simulated.volume_claims(workload).await
+    }
+
+    async fn restart_pods(&self, workload: &WorkloadName, pods: &BTreeSet<String>, grace: u32) -> Result<(), ApiError> {
+        self.simulated.restart_pods(workload, pods, grace).await
+    }
+
+    fn images(&self, workload: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> ImageAnswers {
+        self.simulated.images(workload, questions)
+    }
+
+    async fn logs(&self, query: &LogQuery) -> Result<Vec<LogLine>, ApiError> {
+        self.simulated.logs(query).await
+    }
+
+    async fn events(&self, workload: &WorkloadName) -> Result<Vec<ClusterEvent>, ApiError> {
+        self.simulated.events(workload).await
+    }
+}
