@@ -14,6 +14,9 @@ use crate::wait::until_blocking;
 const ROOT: &str = "verbund-testbed";
 /// Group in a space for all processes except pods. In version 2, only leaf groups may contain processes.
 const HOST: &str = "host";
+/// Weight of all containers together in version 1. With the default of 1024, they would get as much of a busy processor as a
+/// single process of the machine.
+const SHARES: &str = "4096";
 /// How long processes may take to end after `SIGKILL`, and how long a group may take until it can be removed.
 const BOUND: Duration = Duration::from_secs(30);
 
@@ -69,6 +72,8 @@ impl Cgroup {
             }
             if hierarchy.is_v2 {
                 delegate(&directory)?;
+            } else if hierarchy.options.split(',').any(|option| option == "cpu") {
+                fs::write(hierarchy.mount.join(ROOT).join("cpu.shares"), SHARES)?;
             }
             let host = directory.join(HOST);
             if !host.is_dir() {

@@ -13,7 +13,7 @@ use crate::failover::Loss;
 /// A fault or an action of a user. The cases run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Case {
-    /// The clusters lack CloudNativePG, and `apply` refuses the workload.
+    /// The clusters lack CloudNativePG, so the workload is not placed. `apply` names the operator.
     NoOperator,
     /// The active site is cut off, but keeps running.
     LinkCut,

@@ -1,4 +1,4 @@
-//! Documents that `verbund apply` must refuse.
+//! Documents that must not run.
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
@@ -8,7 +8,12 @@ use super::trial::Trial;
 
 pub(super) fn no_operator(trial: &Trial) -> Result<Outcome> {
     ensure!(!trial.is_deployed(), "this case must run before all others, because they install the operator");
-    Ok(Outcome { reported: refused(trial, &trial.document(1)?, "postgresql.cnpg.io")?, ..Outcome::default() })
+    let said = trial.try_apply(&trial.document(1)?)?;
+    let reported = format!("$ verbund apply\n{}{}", said.out, said.err);
+    ensure!(reported.contains("CloudNativePG"), "apply does not name the missing operator:\n{reported}");
+    let placed = trial.placed()?;
+    ensure!(placed.copies.is_empty(), "the workload was placed on a cluster without the operator: {placed:?}");
+    Ok(Outcome { reported, ..Outcome::default() })
 }
 
 pub(super) fn unsafe_settings(trial: &Trial) -> Result<Outcome> {

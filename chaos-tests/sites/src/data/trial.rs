@@ -10,8 +10,8 @@ use serde::Deserialize;
 use serde_json::Value;
 use verbund_kit::Said;
 use verbund_kit::placements::Placed;
-use verbund_model::resource::ReplicaState;
-use verbund_testbed::postgres_image;
+use verbund_model::resource::{Data, ReplicaState};
+use verbund_testbed::{Component, postgres_image};
 
 use super::client::Client;
 use super::database::Database;
@@ -111,9 +111,8 @@ impl Trial {
             return Ok(());
         }
         try_join_all(self.federation.testbed.started().iter().map(|site| site.install_postgres())).await?;
-        // The agents report the new kinds with their next measurement. Until then, `apply` may refuse the workload.
-        let document = self.document(1)?;
-        until("applying the workload", async || self.apply(&document)).await?;
+        self.measured(Data::GROUP).await?;
+        self.apply(&self.document(1)?)?;
         self.deployed = true;
         self.settled().await.map(drop)
     }
@@ -258,6 +257,26 @@ impl Trial {
             Ok(rows.len())
         })
         .await
+    }
+
+    /// Ends all faults after a case has failed, and waits until the workload has settled. Later checks ignore the rows that are
+    /// missing now.
+    pub async fn repair(&mut self) -> Result<()> {
+        self.federation.testbed.heal()?;
+        for member in self.members() {
+            let site = self.federation.cluster(member)?.clone();
+            site.reconnect_pods()?;
+            if !site.is_alive(Component::Kubelet) {
+                site.power_on().await?;
+            }
+            self.federation.revive(member)?;
+        }
+        if self.deployed {
+            let roles = self.settled().await?;
+            let missing = self.missing(roles.active).await?;
+            self.give_up(&missing);
+        }
+        Ok(())
     }
 
     /// Copies the logs of daemons, agents, operators and databases to the logs of the sites, which outlive the testbed.

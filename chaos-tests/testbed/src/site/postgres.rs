@@ -34,10 +34,10 @@ impl Site {
     /// operator answers. Call [`Site::start_services`] first. Databases also need [`Site::offer_volumes`].
     pub async fn install_postgres(&self) -> Result<()> {
         self.load(&operator()?).await?;
-        self.apply(&with_our_image(&fs::read_to_string(addition("operator.yaml")?)?)?).await?;
         self.load(&postgresql()?).await?;
         let web = ImageFile::copy(&addition("bin/web")?, "/web", 0o755);
         self.load(&Image::with_files(WEB_IMAGE, [web])?.runs(["/web"])).await?;
+        self.apply(&with_our_image(&fs::read_to_string(addition("operator.yaml")?)?)?).await?;
         self.rolled_out("cnpg-system", "deployment/cnpg-controller-manager").await?;
         let probe = self.layout.path("images/probe.yaml");
         fs::write(&probe, format!("---\n{PROBE}\n"))?;

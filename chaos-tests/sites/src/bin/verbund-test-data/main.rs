@@ -24,7 +24,7 @@ struct Options {
     /// Directory for the sites' data and logs. Its path must be short [default: a temporary directory].
     #[arg(long)]
     directory: Option<PathBuf>,
-    /// Keeps the federation running after a failure until Ctrl-C, and prints how to reach it.
+    /// Stops at the first failure, keeps the federation running until Ctrl-C, and prints how to reach it.
     #[arg(long)]
     keep: bool,
 }
@@ -60,21 +60,36 @@ async fn run(options: &Options) -> Result<()> {
         }
     }
     trial.federation.testbed.stop().await?;
-    ended?;
-    ensure!(rows(&results).iter().all(|row| row.met != Some(false)), "no row was lost, but a gap missed its goal");
+    ended
+}
+
+/// Runs the cases. Without `--keep`, it repairs the sites after a failure, and continues with the next case.
+async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) -> Result<()> {
+    let mut failed = Vec::new();
+    for &case in Case::value_variants().iter().filter(|case| options.only.is_empty() || options.only.contains(case)) {
+        match repeat(case, options.runs, trial, results).await {
+            Ok(()) => {}
+            Err(error) if options.keep => return Err(error),
+            Err(error) => {
+                println!("FAILED: {error:#}");
+                failed.push(case.to_string());
+                trial.repair().await.with_context(|| format!("repairing the sites after {case} failed"))?;
+            }
+        }
+    }
+    ensure!(failed.is_empty(), "these cases failed: {}", failed.join(", "));
+    ensure!(rows(results).iter().all(|row| row.met != Some(false)), "no row was lost, but a gap missed its goal");
     Ok(())
 }
 
-async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) -> Result<()> {
-    for &case in Case::value_variants().iter().filter(|case| options.only.is_empty() || options.only.contains(case)) {
-        for number in 1..=if case.has_goal() { options.runs } else { 1 } {
-            let outcome = case.run(trial).await.with_context(|| format!("{case}, run {number}"))?;
-            println!("{case}, run {number}: {}", summary(&outcome));
-            if number == 1 {
-                outcome.reported.lines().for_each(|line| println!("    {line}"));
-            }
-            results.entry(case).or_default().push(outcome);
+async fn repeat(case: Case, runs: u16, trial: &mut Trial, results: &mut Results) -> Result<()> {
+    for number in 1..=if case.has_goal() { runs } else { 1 } {
+        let outcome = case.run(trial).await.with_context(|| format!("{case}, run {number}"))?;
+        println!("{case}, run {number}: {}", summary(&outcome));
+        if number == 1 {
+            outcome.reported.lines().for_each(|line| println!("    {line}"));
         }
+        results.entry(case).or_default().push(outcome);
     }
     Ok(())
 }
