@@ -177,6 +177,18 @@ pub trait Driver: Send + Sync + 'static {
         std::future::ready(Ok(DatabaseReading::default()))
     }
 
+    /// Makes the operator of a database check it now. The `Cluster` must not change for that, because the operator's own writes
+    /// would then fail with a conflict. `mark` differs from that of the last call.
+    fn nudge(
+        &self,
+        workload: &WorkloadName,
+        data: &Data,
+        mark: u64,
+    ) -> impl Future<Output = Result<(), Self::Error>> + Send {
+        let _ = (workload, data, mark);
+        std::future::ready(Ok(()))
+    }
+
     /// Returns the last log lines of a workload's containers.
     fn logs(&self, query: &LogQuery) -> impl Future<Output = Result<Vec<LogLine>, Self::Error>> + Send;
 

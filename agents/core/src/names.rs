@@ -60,7 +60,7 @@ pub const ROLE: &str = "verbund.de/role";
 pub const LINEAGE: &str = "verbund.de/lineage";
 /// Annotation of everything that a database's `Cluster` owns: the epoch of the workload's last activation.
 pub const ACTIVATION: &str = "verbund.de/activation";
-/// Annotation of a database's `Cluster` during a planned move. It keeps changing, so that the operator checks the `Cluster`.
+/// Annotation of a database's Service while its role changes. Each new value makes the operator check the `Cluster`.
 pub const NUDGE: &str = "verbund.de/nudge";
 /// The annotations with [`PREFIX`] that a manifest may have.
 pub const IN_MANIFESTS: [&str; 8] = [TAKE_OVER, SIMULATE, PRUNE, REPLACE, IGNORE, CLUSTERS, DATA, ROLE];

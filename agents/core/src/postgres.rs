@@ -215,5 +215,16 @@ pub fn is_changing(copy: &DesiredCopy, seen: &Seen) -> bool {
     }
 }
 
+/// Returns true while the operator promotes or demotes the database of a copy. It would check some steps again only after 10 s.
+#[must_use]
+pub fn waits_for_operator(copy: &DesiredCopy) -> bool {
+    let log = copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref());
+    log.is_some_and(|log| match copy.role {
+        DesiredRole::Active => !log.serving,
+        DesiredRole::Stopping => log.serving && log.follower().is_some() && log.heir().is_none(),
+        DesiredRole::Standby | DesiredRole::Gone { .. } => false,
+    })
+}
+
 #[cfg(test)]
 mod tests;

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use http::Request;
-use serde_json::Value;
+use kube::api::{Patch, PatchParams};
+use serde_json::{Value, json};
+use verbund_agent_core::names;
 use verbund_agent_core::postgres::{DatabaseReading, service_name};
 use verbund_model::WorkloadName;
 use verbund_model::resource::Data;
@@ -34,6 +36,15 @@ pub async fn read(server: &Server, workload: &WorkloadName, data: &Data) -> Resu
         Err(_) => Err(format!("the API server gets no metrics from port {METRICS_PORT} of its pod")),
     };
     Ok(DatabaseReading { pod: Some(pod), metrics: Some(metrics), service: service? })
+}
+
+/// Changes an annotation of the primary's Service, which the operator watches.
+pub async fn nudge(server: &Server, workload: &WorkloadName, data: &Data, mark: u64) -> Result<(), KubeError> {
+    let (path, name) = (format!("/api/v1/namespaces/{workload}/services"), format!("{}-rw", data.postgres));
+    let what = format!("changing the Service {workload}/{name}");
+    let patch = Patch::Merge(json!({ "metadata": { "annotations": { names::NUDGE: mark.to_string() } } }));
+    let request = kube::core::Request::new(path).patch(&name, &PatchParams::default(), &patch);
+    server.call::<Value>(As::Workload(workload), &what, built(&what, request)?).await.map(drop)
 }
 
 /// Reads the metrics through the API server, because the agent may run outside the cluster's network.

@@ -250,6 +250,10 @@ impl Driver for KubeDriver {
         database::read(&self.objects.server, workload, data).await
     }
 
+    async fn nudge(&self, workload: &WorkloadName, data: &Data, mark: u64) -> Result<(), KubeError> {
+        database::nudge(&self.objects.server, workload, data, mark).await
+    }
+
     async fn logs(&self, query: &LogQuery) -> Result<Vec<LogLine>, KubeError> {
         logs::read(&self.objects, query).await
     }

@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
-use verbund_agent_core::postgres::{DatabaseReading, Sample, Seen, Tracker, is_changing, is_hopeless};
+use verbund_agent_core::postgres::{
+    DatabaseReading, Sample, Seen, Tracker, is_changing, is_hopeless, waits_for_operator,
+};
 use verbund_agent_core::{DesiredCopy, DesiredDatabase, DesiredRole, Driver, LogQuery};
 use verbund_lease::Tick;
 use verbund_model::WorkloadName;
@@ -22,6 +24,8 @@ const INTERVAL: Tick = 2_000;
 const SHORT_INTERVAL: Duration = Duration::from_millis(200);
 /// How long after a change of the copy or its replication the short interval is used, in milliseconds.
 const HURRY: Tick = 60_000;
+/// Interval at which the operator is made to check a database whose role changes, in milliseconds.
+const NUDGE_INTERVAL: Tick = 500;
 const MAX_PARALLEL: usize = 16;
 /// Number of log lines to search for the reason why a replica receives nothing.
 const LOG_LINES: u32 = 30;
@@ -48,7 +52,8 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
             _ = ticks.tick() => {
                 let room = MAX_PARALLEL.saturating_sub(running.len());
                 for copy in due(&shared, &mut all, room) {
-                    running.push(async move { (look(driver, &copy).await, copy) });
+                    let mark = shared.clock.tick() / NUDGE_INTERVAL;
+                    running.push(async move { (tokio::join!(look(driver, &copy), nudge(driver, &copy, mark)).0, copy) });
                 }
             }
             Some((looked, copy)) = running.next() => {
@@ -120,6 +125,14 @@ async fn look<D: Driver>(driver: &D, copy: &DesiredCopy) -> Result<(Seen, Option
         seen.hopeless = cannot_catch_up(driver, workload, &reading).await;
     }
     Ok((seen, reading.address()))
+}
+
+async fn nudge<D: Driver>(driver: &D, copy: &DesiredCopy, mark: u64) {
+    if let Some(wanted) = copy.database.as_ref().filter(|_| waits_for_operator(copy))
+        && let Err(error) = driver.nudge(&copy.workload, &wanted.data, mark).await
+    {
+        tracing::debug!(workload = %copy.workload, %error, "cannot nudge the operator; the database may change its role later");
+    }
 }
 
 async fn cannot_catch_up<D: Driver>(driver: &D, workload: &WorkloadName, reading: &DatabaseReading) -> bool {

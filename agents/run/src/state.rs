@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
-use verbund_agent_core::postgres::Seen;
+use verbund_agent_core::postgres::{Seen, waits_for_operator};
 use verbund_agent_core::{Desired, DesiredCopy, DesiredRole, Right, Scopes};
 use verbund_agent_link::{RenewalMessage, Update};
 use verbund_lease::{
@@ -287,20 +287,18 @@ impl Shared {
 
     /// Returns what is known about the database of a copy.
     pub(crate) fn seen_database(&self, copy: &DesiredCopy) -> Seen {
-        let (now, inner) = (self.clock.tick(), self.inner());
+        let inner = self.inner();
         let seen = inner.databases.get(&copy.workload).filter(|(of, _)| *of == (copy.role, copy.epoch));
         let released = inner.released.get(&copy.workload).copied();
-        Seen { now, released, ..seen.map(|(_, seen)| seen.clone()).unwrap_or_default() }
+        Seen { released, ..seen.map(|(_, seen)| seen.clone()).unwrap_or_default() }
     }
 
     /// Stores a look at a database. Marks the workload for a check if a decision may depend on the change.
     pub(crate) fn see_database(&self, copy: &DesiredCopy, seen: Seen) {
         let decisive = |seen: &Seen| (seen.sample.map(|sample| sample.writable), seen.claims, seen.hopeless);
-        let promotes =
-            copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref()).is_some_and(|log| !log.serving);
         let changed = decisive(&self.seen_database(copy)) != decisive(&seen);
         self.inner().databases.insert(copy.workload.clone(), ((copy.role, copy.epoch), seen));
-        if changed || (promotes && copy.role == DesiredRole::Active) {
+        if changed || waits_for_operator(copy) {
             self.mark_all([copy.workload.clone()]);
         }
     }

@@ -77,10 +77,6 @@ impl Database<'_> {
         if let Some(log) = log {
             set(body, &["metadata", "annotations", names::LINEAGE], log.lineage.to_string());
         }
-        // During a planned move, the operator would check some steps again only after 10 s.
-        if self.promotion_token().is_some() || (self.hands_over_to().is_some() && !self.is_handed_over()) {
-            set(body, &["metadata", "annotations", names::NUDGE], (self.seen.now / 600).to_string());
-        }
         self.add_service(body);
         self.add_replication(body);
         self.add_bootstrap(body);

@@ -131,6 +131,4 @@ pub struct Seen {
     pub hopeless: bool,
     /// The lineage during which its owner requested its deletion.
     pub released: Option<u64>,
-    /// The agent's clock, in milliseconds.
-    pub now: u64,
 }

@@ -343,7 +343,8 @@ impl Work<'_> {
                 progress.wait(format!("{key}: being replaced"));
                 return self.push(Act::Prune { objects: vec![key.clone()] }, Why::Immutable);
             }
-            (Some(Why::Missing | Why::Changed), _) => progress.wait(format!("{key}: not created yet")),
+            (Some(Why::Missing), _) => progress.wait(format!("{key}: not created yet")),
+            (Some(Why::Changed), _) => progress.wait(format!("{key}: not updated yet")),
             (None, Some(there)) if !there.live["metadata"]["deletionTimestamp"].is_null() => {
                 progress.wait(format!("{key}: being removed"));
             }

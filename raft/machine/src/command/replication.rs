@@ -48,10 +48,9 @@ impl CommandContext<'_> {
                     self.set_state(&mut after, *state);
                 }
             }
-            DatabaseReport::Demoted { epoch, token } if is_primary && copy.role == CopyRole::Stopping => {
-                if *epoch == after.epoch && after.serving && after.follower().is_some() {
-                    after.token = Some(token.clone());
-                }
+            DatabaseReport::Demoted { epoch, token } if is_primary && *epoch == after.epoch => {
+                let is_awaited = copy.role == CopyRole::Stopping && after.serving && after.follower().is_some();
+                after.token = is_awaited.then(|| token.clone()).or(after.token);
             }
             DatabaseReport::Discarded { lineage } if !is_primary && *lineage == after.lineage && after.serving => {
                 let is_needed = [after.follower(), after.loss_accepted.as_ref()].contains(&Some(cluster));
@@ -94,7 +93,11 @@ impl CommandContext<'_> {
             let copy = replication.copies.entry(standby).or_default();
             (copy.complete_until, copy.kept) = (Some(self.now), false);
         }
-        (replication.state, replication.round) = (state, self.index);
+        replication.state = state;
+        // A standby becomes current under the configuration of the round in which it joined.
+        if state != ReplicaState::Current {
+            replication.round = self.index;
+        }
     }
 
     /// Updates the replications of workloads whose documents or placements this entry changed.

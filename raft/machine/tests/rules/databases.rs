@@ -248,6 +248,16 @@ fn delayed_report_cannot_make_a_standby_current() {
     scene.observe(&[Current]);
 }
 
+/// The round is a setting of PostgreSQL. With a new one, the primary would have to prove the standby again.
+#[test]
+fn standby_becomes_current_in_the_round_in_which_it_joined() {
+    let mut scene = Scene::new(with_data());
+    scene.observe(&[Streaming, Joining]);
+    let round = scene.log().round;
+    scene.observe(&[Current]);
+    assert_eq!(scene.log().round, round);
+}
+
 #[test]
 fn planned_move_waits_for_the_token_and_keeps_the_lineage() {
     for rpo in [0, 60] {
