@@ -107,7 +107,8 @@ fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     assert!(said.talk.contains(since) && said.talk.contains("--accept data-loss"), "{}", said.all());
     page.shows("/workloads/fach/move?how=failover", "Accept the loss of the rows");
     let answer = page.send("POST /workloads/fach/move", "how=failover");
-    assert!(answer.contains("may lose acknowledged rows"), "{answer}");
+    let shown_at = answer.lines().find_map(|line| line.strip_prefix("location: "));
+    page.shows(shown_at.unwrap_or_else(|| panic!("{answer}")), "may lose acknowledged rows");
     assert_eq!(get(&scene, "replications fach")["status"]["primary"], "nord-1");
     scene.run("anna", "failover fach --yes --accept data-loss").expect(0);
 

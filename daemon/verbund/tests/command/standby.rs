@@ -40,6 +40,7 @@ fn each_gap_is_named_until_its_cause_is_gone() {
     scene.check(4, "copy", "unknown", "does not answer");
     let _sued = scene.agent("sued-1", &sued);
     scene.check(0, "drill", "note", "verbund drill fach");
+    scene.run("anna", "update cluster nord-1 --address ndb=10.0.0.1").expect(0);
     scene.run("anna", &format!("drill fach --yes --report {}", scene.cli.text("drill.json"))).expect(0);
     scene.check(0, "drill", "note", "began");
 }
