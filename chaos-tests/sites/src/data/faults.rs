@@ -113,10 +113,9 @@ pub(super) async fn standby_behind(trial: &mut Trial, roles: Roles) -> Result<Ou
     trial.give_up(&lost);
 
     Loss::LinkCut.mend(&mut trial.federation, roles.active).await?;
-    until("the hibernation of the old database", async || {
-        let (cluster, pods) = (old.cluster().await?, old.pods().await?);
-        let annotations = &cluster["metadata"]["annotations"];
-        ensure!(annotations["cnpg.io/hibernation"] == "on" && pods.is_empty(), "{annotations}, pods: {pods:?}");
+    until("the end of the old database's pods", async || {
+        let pods = old.pods().await?;
+        ensure!(pods.is_empty(), "{pods:?}");
         Ok(())
     })
     .await?;
@@ -124,7 +123,10 @@ pub(super) async fn standby_behind(trial: &mut Trial, roles: Roles) -> Result<Ou
     sleep(NO_FAILOVER).await;
     let kept = old.claims().await?;
     ensure!(kept == claims, "LOST: the old site had the claims {claims:?}, and has {kept:?}");
-    reported += &format!("After the return of the old site:\n{}", trial.reported()?);
+    let described = trial.say(&["describe", "standby", NAME])?;
+    let returned = format!("{}$ verbund describe standby\n{}", trial.reported()?, described.out);
+    ensure!(returned.contains("delete data"), "no report says how to free the old site:\n{returned}");
+    reported += &format!("After the return of the old site:\n{returned}");
 
     let (cluster, deleted) = (trial.federation.cluster_name(roles.active)?, Instant::now());
     reported +=
