@@ -21,7 +21,7 @@ use crate::state::Shared;
 /// Interval between samples, in milliseconds.
 const INTERVAL: Tick = 2_000;
 /// Interval while a workload waits for its database.
-const SHORT_INTERVAL: Duration = Duration::from_millis(200);
+const SHORT_INTERVAL: Duration = Duration::from_millis(250);
 /// How long after a change of the copy or its replication the short interval is used, in milliseconds.
 const HURRY: Tick = 60_000;
 /// Interval at which the operator is made to check a database whose role changes, in milliseconds.
@@ -104,7 +104,9 @@ fn due(shared: &Shared, all: &mut BTreeMap<WorkloadName, Watched>, room: usize) 
 
 /// Reads the state of a database, and the address at which other sites reach it.
 async fn look<D: Driver>(driver: &D, copy: &DesiredCopy) -> Result<(Seen, Option<Address>), String> {
-    let Some(DesiredDatabase { data, .. }) = &copy.database else { return Ok(Default::default()) };
+    // No decision about a copy that stops depends on a sample.
+    let wanted = copy.database.as_ref().filter(|_| copy.role != DesiredRole::Stopping);
+    let Some(DesiredDatabase { data, .. }) = wanted else { return Ok(Default::default()) };
     let (workload, failed) = (&copy.workload, |error: D::Error| error.to_string());
     let reading = driver.database(workload, data).await.map_err(failed)?;
     let mut seen = Seen::default();

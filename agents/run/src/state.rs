@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
-use verbund_agent_core::postgres::{Seen, waits_for_operator};
+use verbund_agent_core::postgres::{Sample, Seen, waits_for_operator};
 use verbund_agent_core::{Desired, DesiredCopy, DesiredRole, Right, Scopes};
 use verbund_agent_link::{RenewalMessage, Update};
 use verbund_lease::{
@@ -295,10 +295,13 @@ impl Shared {
 
     /// Stores a look at a database. Marks the workload for a check if a decision may depend on the change.
     pub(crate) fn see_database(&self, copy: &DesiredCopy, seen: Seen) {
-        let decisive = |seen: &Seen| (seen.sample.map(|sample| sample.writable), seen.claims, seen.hopeless);
+        // The position matters only before a promotion.
+        let position = |sample: Sample| (!sample.writable && waits_for_operator(copy)).then_some(sample.position);
+        let decisive =
+            |seen: &Seen| (seen.sample.map(|sample| (sample.writable, position(sample))), seen.claims, seen.hopeless);
         let changed = decisive(&self.seen_database(copy)) != decisive(&seen);
         self.inner().databases.insert(copy.workload.clone(), ((copy.role, copy.epoch), seen));
-        if changed || waits_for_operator(copy) {
+        if changed {
             self.mark_all([copy.workload.clone()]);
         }
     }

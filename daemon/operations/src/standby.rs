@@ -194,7 +194,7 @@ impl Assessment<'_> {
             let (cluster, command) =
                 (cluster.to_string(), format!("verbund delete data {workload} --cluster {cluster}"));
             let text = move || t!("standby-data-kept", cluster = cluster.as_str(), command = command.as_str());
-            self.warn_if(blocks, Subject::Data, if blocks { State::Gap } else { State::Note }, text);
+            self.warn_if(blocks, Subject::Data, if blocks { State::DataLoss } else { State::Note }, text);
         }
     }
 

@@ -64,7 +64,7 @@ impl Database<'_> {
         set(body, &["spec", "certificates", "clientCASecret"], authority);
         // A demotion must not wait until clients disconnect.
         set(body, &["spec", "smartShutdownTimeout"], 0);
-        set(body, &["spec", "monitoring", "metricsQueriesTTL"], "0s");
+        set(body, &["spec", "monitoring", "metricsQueriesTTL"], "100ms");
         push(
             body,
             &["spec", "monitoring", "customQueriesConfigMap"],
