@@ -147,8 +147,7 @@ impl Site {
     pub fn trust_registry(&self, host: &str, authority: &Path) -> Result<()> {
         let folder = self.layout.registries().join(host);
         std::fs::create_dir_all(&folder)?;
-        let settings = format!("server = \"https://{host}\"\nca = \"{}\"\n", authority.display());
-        Ok(std::fs::write(folder.join("hosts.toml"), settings)?)
+        Ok(std::fs::copy(authority, folder.join("ca.crt")).map(drop)?)
     }
 
     /// Loads an image into the site's runtime. Pods use it with `imagePullPolicy: Never`. Fails if the runtime is down.

@@ -7,6 +7,10 @@ mod dry_run;
 mod fence;
 mod guard;
 mod kinds;
+mod mirror;
+#[path = "../faults/registry.rs"]
+#[allow(dead_code, clippy::unwrap_used, reason = "the other tests use the rest, and a failure is the message")]
+mod registry;
 mod rights;
 mod same;
 mod samples;
@@ -59,6 +63,8 @@ async fn agent_applies_fences_and_guards_on_real_clusters() -> Result<()> {
     fence::confirms_that_pods_have_stopped(mitte, &on_mitte).await.context("fencing")?;
     println!("replicas at a standby");
     standby::runs_replicas_that_outlive_the_activation(nord, &on_nord).await.context("replicas at a standby")?;
+    println!("a lost registry");
+    mirror::starts_pods_without_the_first_registry(&testbed, nord).await.context("a lost registry")?;
     println!("a dead API server");
     fence::survives_an_api_server_crash(nord, &on_nord).await.context("a dead API server")?;
     println!("guard");
