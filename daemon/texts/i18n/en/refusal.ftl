@@ -199,6 +199,7 @@ refusal-nothing-due = there is nothing to do for workload { $workload }
 refusal-nothing-due-for = there is nothing to do for { $what }
 refusal-already-there = workload { $workload } is already active on cluster { $cluster }
 refusal-no-other-cluster = no other cluster fits workload { $workload }: "verbund why { $workload }" shows the reasons
+refusal-lacks-data = cluster { $cluster } does not have the database of workload { $workload }; it can move to its standby once that receives rows ("verbund describe standby { $workload }")
 refusal-no-standby = workload { $workload } has no suitable standby: "verbund why { $workload }" shows the reasons
 refusal-never-moved = workload { $workload } has never moved, so it cannot move back
 refusal-not-active = no copy of workload { $workload } is active: "verbund why { $workload }" shows the reasons

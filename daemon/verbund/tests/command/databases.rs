@@ -113,7 +113,7 @@ fn failover_without_all_rows_needs_acceptance_and_keeps_the_old_database() {
     scene.run("anna", "failover fach --yes --accept data-loss").expect(0);
 
     let _at_nord = scene.agent("nord-1", &nord);
-    scene.check(3, "data", "gap", "verbund delete data fach --cluster nord-1");
+    scene.check(3, "data", "dataLoss", "verbund delete data fach --cluster nord-1");
     scene.check(3, "copy", "gap", "kept");
     let said = scene.run("anna", "delete data fach --cluster nord-1 --yes").expect(0);
     assert!(said.talk.contains("may contain acknowledged rows"), "{}", said.all());
