@@ -81,7 +81,7 @@ impl State {
                     phrase::zone_of_others(&zone.name, organisation)
                 }
                 (Some(zone), _) if zone.servers.contains_key(host) => phrase::name_of_server(host, &zone.name),
-                (_, Some(owner)) => phrase::name_is_taken(host, owner),
+                (_, Some(owner)) => phrase::name_is_taken(owner, host),
                 (Some(_), None) => continue,
             };
             return Err(invalid(&format!("spec.names[{number}].host"), problem));

@@ -480,7 +480,7 @@ sentences! {
     name_without_zone(host) "no zone contains the name {host}; \"verbund get zones\" lists the zones, and a coordinator can add one";
     zone_of_others(zone, organisation) "zone {zone} does not list organisation {organisation}; a coordinator can add it";
     name_of_server(host, zone) "{host} is a name server of zone {zone}; choose another name";
-    name_is_taken(host, workload) "workload {workload} already has the name {host}";
+    name_is_taken(workload, host) "workload {workload} already has the name {host}";
 
     // How data is protected from a copy at a site that is not trusted.
     protected_in_parallel() "Parallel: several copies may run; the one at the excluded site gets no traffic and no secrets any more.";
