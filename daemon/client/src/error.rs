@@ -52,6 +52,12 @@ impl ApiError {
         ProblemKind::ALL.iter().find(|kind| kind.name() == name).copied()
     }
 
+    /// Returns true if the daemon does not know the requested kind of resource. Every release then lists its kinds.
+    pub(crate) fn is_unknown_kind(&self) -> bool {
+        let lists_kinds = matches!(self, Self::Problem(problem) if problem.more.contains_key("kinds"));
+        lists_kinds && self.kind() == Some(ProblemKind::NoSuchPath)
+    }
+
     /// Returns true if the same request may succeed a moment later, at this or another node.
     #[must_use]
     pub fn is_passing(&self) -> bool {

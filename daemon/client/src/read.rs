@@ -67,7 +67,7 @@ impl Client {
         }
     }
 
-    /// Returns all resources of a kind.
+    /// Returns all resources of a kind. Returns none, with index 0, if the daemon is older than the kind.
     pub async fn list(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
         Ok(self.warn_if_stale(self.all(kind, self.consistency.as_str(), None).await?))
     }
@@ -102,6 +102,10 @@ impl Client {
                 Err(ApiError::Large) if limit > SAFE_LIMIT => {
                     limit = SAFE_LIMIT;
                     continue;
+                }
+                // A daemon cannot have resources of a kind that it does not know: it stops at their log format.
+                Err(error) if items.is_empty() && error.is_unknown_kind() => {
+                    return Ok(Read { value: items, index: 0, age: None, bytes: 0 });
                 }
                 Err(error) => return Err(error.failure(t!("client-reading", what = kind.plural()))),
             };

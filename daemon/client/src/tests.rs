@@ -173,6 +173,18 @@ async fn list_reads_all_pages() {
 }
 
 #[tokio::test]
+async fn kind_that_an_older_daemon_lacks_is_an_empty_list() {
+    let site = Site::start().await;
+    let client = site.client(LONG);
+    let no_such_path = verbund_api::Problem::with_detail(ProblemKind::NoSuchPath, || "no".to_owned());
+    site.refuse_lists(no_such_path.clone());
+    assert!(client.list(Kind::Zone).await.is_err(), "another missing path is still an error");
+    site.refuse_lists(no_such_path.with("kinds", vec!["sites"]));
+    assert!(client.list(Kind::Zone).await.unwrap().value.is_empty());
+    assert!(client.list_stale(Kind::Zone).await.unwrap().is_empty());
+}
+
+#[tokio::test]
 async fn large_resources_are_read_in_smaller_pages() {
     let site = Site::start().await;
     // After a page of small resources, the client requests many. The next ones are too large for one answer.

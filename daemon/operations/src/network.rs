@@ -110,8 +110,7 @@ impl Peers {
         let federation = client.list_stale(Kind::Federation).await?;
         let federation = federation.first().map(from_resource::<Federation>).transpose()?.map(|one| one.name);
         let databases = connections::read(client).await;
-        // Daemons of earlier releases do not know this kind.
-        let zones = client.list_stale(Kind::Zone).await.unwrap_or_default();
+        let zones = client.list_stale(Kind::Zone).await?;
         let zones = zones.iter().map(from_resource).collect::<Result<_, _>>()?;
         Ok(Self { source: t!("network-state", index = nodes.index), federation, own_site: None, all, databases, zones })
     }

@@ -66,6 +66,7 @@ struct Shared {
     no_quorum: AtomicBool,
     directory: AtomicU64,
     held: Mutex<BTreeMap<Kind, Vec<Resource>>>,
+    list_problem: Mutex<Option<Problem>>,
 }
 
 pub struct Site {
@@ -108,6 +109,7 @@ impl Site {
             no_quorum: AtomicBool::new(false),
             directory: AtomicU64::new(0),
             held: Mutex::default(),
+            list_problem: Mutex::default(),
         });
         tokio::spawn(serve(acceptor, router(Arc::clone(&shared))));
         Self { directory, shared, author, port }
@@ -174,6 +176,11 @@ impl Site {
     /// Adds a resource to the lists.
     pub fn hold(&self, kind: Kind, resource: Resource) {
         self.shared.held.lock().unwrap().entry(kind).or_default().push(resource);
+    }
+
+    /// Answers all further lists with this problem.
+    pub fn refuse_lists(&self, problem: Problem) {
+        *self.shared.list_problem.lock().unwrap() = Some(problem);
     }
 
     /// Sets the directory version. The state index becomes the same number.
@@ -307,6 +314,9 @@ async fn list(
     }
     if shared.no_quorum.load(Ordering::SeqCst) {
         return problem(Problem::from(verbund_api::port::ReadError::NoQuorum));
+    }
+    if let Some(refused) = shared.list_problem.lock().unwrap().clone() {
+        return problem(refused);
     }
     let held = shared.held.lock().unwrap();
     let all = held.get(&kind.parse::<Kind>().unwrap()).map(Vec::as_slice).unwrap_or_default();
