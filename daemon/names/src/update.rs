@@ -14,7 +14,7 @@
 
 mod change;
 mod fault;
-mod marker;
+pub(crate) mod marker;
 mod primary;
 mod publisher;
 

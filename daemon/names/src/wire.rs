@@ -1,8 +1,9 @@
-//! Names, records and TCP framing, for both the server and the updates.
+//! Names, records and TCP framing, for the server, the updates and the probe.
 
 use std::io;
 use std::net::IpAddr;
 
+use hickory_proto::op::ResponseCode;
 use hickory_proto::rr::rdata::{A, AAAA};
 use hickory_proto::rr::{Name, RData};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -19,6 +20,11 @@ pub const fn address_data(address: IpAddr) -> RData {
         IpAddr::V4(address) => RData::A(A(address)),
         IpAddr::V6(address) => RData::AAAA(AAAA(address)),
     }
+}
+
+/// Returns the name of a response code as `dig` prints it, such as `SERVFAIL`.
+pub fn code_name(code: ResponseCode) -> String {
+    format!("{code:?}").to_uppercase()
 }
 
 /// Reads one message with its length in front (RFC 1035, 4.2.2). Fails if it has more than `limit` bytes.

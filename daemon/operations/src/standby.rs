@@ -4,21 +4,21 @@
 mod certificates;
 mod check;
 mod facts;
+mod name_servers;
 #[cfg(test)]
 mod tests;
-
-use std::collections::BTreeSet;
 
 use verbund_agent_core::claims::Way;
 use verbund_agent_core::{TriedObject, TryOutcome};
 use verbund_machine::planner::Report;
 use verbund_model::phrase::ToPhrase as _;
-use verbund_model::resource::{CopyPhase, CopyRole, Millis, PlacedCopy, ReplicaState, Replication, ServedName};
+use verbund_model::resource::{CopyPhase, CopyRole, Millis, Mode, PlacedCopy, ReplicaState, Replication, ServedName};
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{age, listed, local};
 
 pub use self::check::{Check, State, Subject};
-pub use self::facts::{Details, Facts, Outline};
+pub use self::facts::{Details, Facts, LastDrill, Outline};
+pub use self::name_servers::{NameReplies, ask_name_servers};
 use crate::database::{self, Rows, Successor};
 use crate::exit::Exit;
 use crate::{silence, t, volumes, why};
@@ -98,7 +98,10 @@ pub fn assess(facts: &Facts, workload: &Outline, details: Option<&Details>) -> R
             assessment.checks.extend(certificates::check(details, site, facts.now));
         }
         assessment.names(&standby.cluster);
-        details.inspect(|details| assessment.drill(details.last_drill));
+        if let Some(details) = details {
+            assessment.name_servers(details.name_replies.as_deref());
+            assessment.drill(details, &active);
+        }
     }
     let standby = standby.map(|copy| copy.cluster.clone());
     Readiness { workload: workload.name.clone(), active, standby, checks: assessment.checks }
@@ -280,7 +283,7 @@ impl Assessment<'_> {
     fn name(&self, name: &ServedName, standby: &ClusterName) -> Check {
         let gap = |text: Box<dyn Fn() -> String>| Check::new(Subject::Name, State::Gap, text).warning_if(true);
         let (host, ttl) = (name.host.to_string(), name.ttl);
-        let Some(zone) = name.host.with_parents().find_map(|parent| self.facts.zones.get(&parent)) else {
+        let Some(zone) = self.facts.zone_of(&name.host) else {
             return gap(Box::new(move || t!("standby-name-no-zone", host = host.as_str())));
         };
         if !zone.organisations.contains(&self.workload.organisation) {
@@ -289,9 +292,8 @@ impl Assessment<'_> {
                 t!("standby-name-not-listed", host = host.as_str(), zone = zone.as_str(), organisation = owner.as_str())
             }));
         }
-        let addresses = self.facts.addresses.get(standby).and_then(|all| all.addresses.get(&zone.network));
         let (cluster, network) = (standby.to_string(), zone.network.to_string());
-        let Some(addresses) = addresses.filter(|addresses| !BTreeSet::is_empty(addresses)).map(listed) else {
+        let Some(addresses) = self.facts.addresses_in(standby, zone).map(listed) else {
             return gap(Box::new(move || {
                 t!(
                     "standby-name-no-address",
@@ -305,11 +307,34 @@ impl Assessment<'_> {
         Check::new(Subject::Name, State::Ready, text)
     }
 
-    fn drill(&mut self, last: Option<Millis>) {
-        let (now, command) = (self.facts.now, format!("verbund drill {}", self.workload.name));
-        self.add(Subject::Drill, State::Note, move || match last {
-            Some(time) => t!("standby-drill", time = local(time), ago = age(now.saturating_sub(time))),
-            None => t!("standby-drill-none", command = command.as_str()),
+    fn name_servers(&mut self, replies: Option<&[NameReplies]>) {
+        match replies {
+            Some(replies) => self.checks.extend(replies.iter().flat_map(NameReplies::checks)),
+            None if self.workload.names.is_empty() => {}
+            None => {
+                let command = format!("verbund describe standby {}", self.workload.name);
+                let text = move || t!("standby-dns-not-asked", command = command.as_str());
+                self.add(Subject::Name, State::Unchecked, text);
+            }
+        }
+    }
+
+    /// Describes the last drill. The state knows when a copy became active, but not when it became ready.
+    fn drill(&mut self, details: &Details, active: &[PlacedCopy]) {
+        let Some(LastDrill { change, began }) = details.last_drill.clone() else {
+            let command = format!("verbund drill {}", self.workload.name);
+            return self.add(Subject::Drill, State::Note, move || t!("standby-drill-none", command = command.as_str()));
+        };
+        let is_last_move = self.facts.placements.get(&self.workload.name).is_some_and(|now| now.change == change);
+        // A parallel workload starts its new copy at once, so that time would always be 0.
+        let is_exclusive = matches!(details.workload.spec.mode, Mode::Exclusive { .. });
+        let moved = active.iter().find(|copy| is_last_move && is_exclusive && copy.since >= began).cloned();
+        let ago = self.facts.now.saturating_sub(began);
+        self.add(Subject::Drill, State::Note, move || {
+            let (time, ago) = (local(began), age(ago));
+            let Some(copy) = &moved else { return t!("standby-drill", time = time, ago = ago) };
+            let (cluster, after) = (copy.cluster.to_string(), age(copy.since - began));
+            t!("standby-drill-activated", time = time, ago = ago, cluster = cluster, after = after)
         });
     }
 }

@@ -15,7 +15,8 @@ const EDNS_PAYLOAD: u16 = 1232;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Transport {
     Udp,
-    /// UDP from a source above its rate, which may be forged. The response has no records and asks for TCP.
+    /// UDP from a source above its rate, which may be forged. A response that is larger than its request
+    /// loses its records, and asks for TCP.
     UdpAboveRate,
     Tcp,
 }

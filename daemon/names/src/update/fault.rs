@@ -6,6 +6,8 @@ use hickory_proto::op::ResponseCode;
 use verbund_model::HostName;
 use verbund_texts::{Localised, t};
 
+use crate::wire::code_name;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// The server's name cannot be resolved, or the connection failed.
@@ -45,7 +47,7 @@ impl Fault {
             Self::Unverified => t!("notice-name-unverified"),
             Self::NotAuthoritative(host) => t!("notice-name-not-authoritative", host = host.as_str()),
             Self::Refused(host, code) => {
-                t!("notice-name-refused", host = host.as_str(), code = format!("{code:?}").to_uppercase())
+                t!("notice-name-refused", host = host.as_str(), code = code_name(*code))
             }
             Self::Foreign(host) => t!("notice-name-foreign", host = host.as_str()),
             Self::Ahead(host) => t!("notice-name-ahead", host = host.as_str()),

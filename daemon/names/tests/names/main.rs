@@ -7,5 +7,6 @@ mod bind;
 mod key_files;
 mod limits;
 mod packets;
+mod probes;
 mod updates;
 mod zones;

@@ -17,6 +17,8 @@ use crate::ready::holds_only_secrets;
 use crate::{t, volumes};
 
 const CERTIFICATE: &str = "tls.crt";
+/// A certificate that ends within this time is a gap. Issuers such as Let's Encrypt renew earlier.
+const EXPIRY_WARNING_MS: Millis = 14 * 86_400_000;
 /// Annotations of an Ingress with which cert-manager issues its certificates.
 const ISSUERS: [&str; 3] = ["cert-manager.io/issuer", "cert-manager.io/cluster-issuer", "kubernetes.io/tls-acme"];
 
@@ -103,8 +105,9 @@ fn end_of(mut secret: Value) -> Option<Millis> {
 }
 
 fn told(secret: String, source: Source, now: Millis) -> Check {
+    let soon = now.saturating_add(EXPIRY_WARNING_MS);
     let state = match source {
-        Source::Plain(end) if end > now => State::Ready,
+        Source::Plain(end) if end > soon => State::Ready,
         Source::Sealed | Source::IssuedEarly | Source::Hidden => State::Unchecked,
         Source::Plain(_) | Source::SealedForOthers | Source::Unusable | Source::IssuedLate | Source::Missing => {
             State::Gap
@@ -113,7 +116,8 @@ fn told(secret: String, source: Source, now: Millis) -> Check {
     Check::new(Subject::Certificate, state, move || {
         let secret = secret.as_str();
         match source {
-            Source::Plain(end) if end > now => t!("standby-tls-valid", secret = secret, end = local(end)),
+            Source::Plain(end) if end > soon => t!("standby-tls-valid", secret = secret, end = local(end)),
+            Source::Plain(end) if end > now => t!("standby-tls-expiring", secret = secret, end = local(end)),
             Source::Plain(end) => t!("standby-tls-expired", secret = secret, end = local(end)),
             Source::Sealed => t!("standby-tls-sealed", secret = secret),
             Source::SealedForOthers => t!("standby-tls-not-sealed", secret = secret),

@@ -1,6 +1,7 @@
 //! Reads what the checks of standbys need.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::rc::Rc;
 
 use serde::Deserialize;
@@ -12,8 +13,9 @@ use verbund_model::resource::{
     ServedName, Standby, Workload,
 };
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{ClusterName, HostName, OrgName, WorkloadName};
+use verbund_model::{ClusterName, HostName, OrgName, TicketName, WorkloadName};
 
+use super::NameReplies;
 use crate::client::{Client, now};
 use crate::failure::Failure;
 use crate::lists::Lists;
@@ -77,8 +79,8 @@ pub struct Facts {
 }
 
 impl Facts {
-    /// Reads what these workloads need besides their placements. Daemons of earlier releases do not know the kinds for `data`
-    /// and `names`, so these are read only if a workload uses them.
+    /// Reads what these workloads need besides their placements. The kinds for `data` and `names` are read only if a
+    /// workload uses them.
     pub async fn read(
         lists: &impl Lists,
         workloads: &[Outline],
@@ -106,6 +108,16 @@ impl Facts {
         let standbys = self.placements.get(workload)?.copies.iter().filter(|copy| copy.role == CopyRole::Standby);
         standbys.min_by_key(|copy| Some(&copy.cluster) != replica)
     }
+
+    /// Returns the closest zone that contains a name.
+    pub(super) fn zone_of(&self, host: &HostName) -> Option<&DnsZone> {
+        host.with_parents().find_map(|parent| self.zones.get(&parent)).map(AsRef::as_ref)
+    }
+
+    /// Returns the addresses of a cluster in the network of a zone, or `None` if it has none.
+    pub(super) fn addresses_in(&self, cluster: &ClusterName, zone: &DnsZone) -> Option<&BTreeSet<IpAddr>> {
+        self.addresses.get(cluster)?.addresses.get(&zone.network).filter(|addresses| !addresses.is_empty())
+    }
 }
 
 async fn by_key<K: Ord, T: DeserializeOwned + 'static>(
@@ -116,20 +128,28 @@ async fn by_key<K: Ord, T: DeserializeOwned + 'static>(
     Ok(lists.all_typed::<T>(kind).await?.into_iter().map(|one| (key(&one), one)).collect())
 }
 
+/// The last drill of a workload that the state still contains.
+#[derive(Clone)]
+pub struct LastDrill {
+    pub change: TicketName,
+    pub began: Millis,
+}
+
 /// What the full check of one workload needs besides the [`Facts`].
 pub struct Details {
     pub workload: Workload,
     pub secrets: Vec<SealedSecret>,
-    /// When the last drill that the state still contains began.
-    pub last_drill: Option<Millis>,
+    pub last_drill: Option<LastDrill>,
     /// The result of each placement rule, or why it is unknown.
     pub report: Result<Report, String>,
     /// The answer of the standby's API server, or why there is none. `None` if it was not asked.
     pub tried: Option<Result<Vec<TriedObject>, String>>,
+    /// `None` if the name servers were not asked.
+    pub name_replies: Option<Vec<NameReplies>>,
 }
 
 impl Details {
-    /// Reads the workload's secrets and drills. Does not ask the API server.
+    /// Reads the workload's secrets and drills. Asks neither the API server nor name servers.
     pub async fn read(lists: &impl Lists, workload: Workload, report: Result<Report, String>) -> Result<Self, Failure> {
         let is_own = |one: &&Rc<Resource>| one.spec["workload"] == workload.name.as_str();
         let secrets = if workload.spec.sealed().next().is_some() { lists.all(Kind::Secret).await? } else { Vec::new() };
@@ -137,8 +157,12 @@ impl Details {
         let changes = lists.all(Kind::Change).await?;
         let is_drill = |one: &&Rc<Resource>| one.spec["description"].as_str().is_some_and(verbund_texts::is_drill);
         let drills = changes.iter().filter(is_own).filter(is_drill);
-        let last_drill = drills.filter_map(|one| crate::silence::millis(&one.metadata.created)).max();
-        Ok(Self { workload, secrets, last_drill, report, tried: None })
+        let drills = drills.filter_map(|one| {
+            let began = crate::silence::millis(&one.metadata.created)?;
+            Some(LastDrill { change: one.metadata.name.parse().ok()?, began })
+        });
+        let last_drill = drills.max_by_key(|drill| drill.began);
+        Ok(Self { workload, secrets, last_drill, report, tried: None, name_replies: None })
     }
 
     /// Asks the API server of the standby whether it would accept the workload as an active copy.

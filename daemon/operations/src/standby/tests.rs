@@ -2,7 +2,9 @@ use std::rc::Rc;
 
 use serde_json::{Value, json};
 use verbund_model::resource::Workload;
+use verbund_names::probe::{Answer, Miss};
 
+use super::name_servers::Reply;
 use super::*;
 use crate::database::tests::{cluster, replication, workload};
 
@@ -20,7 +22,14 @@ impl Scene {
         let tried = json!({ "cluster": "sued-1", "site": "sued", "holds": "standby", "tried": [], "score": null });
         let report = json!({ "workload": "fach", "refused": null, "choices": [], "lacks": [], "sought": "active", "clusters": [tried] });
         let report = Ok(serde_json::from_value(report).unwrap());
-        let details = Details { workload, secrets: Vec::new(), last_drill: None, report, tried: Some(Ok(Vec::new())) };
+        let details = Details {
+            workload,
+            secrets: Vec::new(),
+            last_drill: None,
+            report,
+            tried: Some(Ok(Vec::new())),
+            name_replies: None,
+        };
         let mut scene = Self { facts: Facts { now: NOW, ..Facts::default() }, details };
         scene.standby(json!("ready"), NOW);
         scene.replicate(replication("current", Some(1)));
@@ -135,14 +144,15 @@ fn ingress(annotations: Value) -> Value {
 
 #[test]
 fn readable_certificate_is_checked_for_its_end() {
-    let state = |year: i32| {
+    let state = |year: i32, month: u8| {
         let mut parameters = rcgen::CertificateParams::new(["fach.example".to_owned()]).unwrap();
-        parameters.not_after = rcgen::date_time_ymd(year, 1, 1);
+        parameters.not_after = rcgen::date_time_ymd(year, month, 1);
         let pem = parameters.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap().pem();
         let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "tls" }, "stringData": { "tls.crt": pem } });
         Scene::new(&[ingress(json!({})), secret]).worst(Subject::Certificate).0
     };
-    assert_eq!((state(2027), state(2026)), (State::Ready, State::Gap));
+    // `NOW` is on 21 September 2026.
+    assert_eq!([state(2026, 11), state(2026, 10), state(2026, 9)], [State::Ready, State::Gap, State::Gap]);
 }
 
 #[test]
@@ -152,4 +162,81 @@ fn cert_manager_must_issue_at_the_standby() {
     let certificate = json!({ "apiVersion": "cert-manager.io/v1", "kind": "Certificate",
         "metadata": { "name": "web", "annotations": { "verbund.de/role": "both" } }, "spec": { "secretName": "tls" } });
     assert_eq!(state(&[ingress(json!({})), certificate]), State::Unchecked);
+}
+
+#[test]
+fn drill_shows_its_activation_only_until_the_next_move() {
+    let text = |change: &str, began: Millis| {
+        let mut scene = Scene::new(&[]);
+        scene.details.last_drill = Some(LastDrill { change: change.parse().unwrap(), began });
+        scene.worst(Subject::Drill).1
+    };
+    let activated = text("chg-1", NOW - 700);
+    assert!(activated.contains("nord-1") && activated.matches("700 ms").count() == 2, "{activated}");
+    assert!(!text("chg-0", NOW - 700).contains("nord-1"), "another change has moved the workload");
+    assert!(!text("chg-1", NOW + 1).contains("nord-1"), "the copy was active before the drill");
+}
+
+fn reply(server: &str, result: Result<&[&str], Miss>) -> Reply {
+    let answer = |all: &[&str]| {
+        let addresses = all.iter().map(|address| address.parse().unwrap()).collect();
+        Answer { addresses, ttl: 2, has_marker: false }
+    };
+    Reply { server: server.to_owned(), address: None, gets_updates: false, result: result.map(answer) }
+}
+
+const ACTIVE: &[&str] = &["192.0.2.1", "192.0.2.2"];
+
+/// Returns the checks for a name that should lead to [`ACTIVE`].
+fn name_checks(is_parallel: bool, replies: &[Reply]) -> Vec<(State, String)> {
+    let name = ServedName { host: "fach.example".parse().unwrap(), ttl: 2 };
+    let expected = ACTIVE.iter().map(|address| address.parse().unwrap()).collect();
+    let checks = NameReplies { name, expected, is_parallel, replies: replies.to_vec() }.checks();
+    checks.iter().map(|check| (check.state, check.text())).collect()
+}
+
+fn name_states(is_parallel: bool, replies: &[Reply]) -> Vec<State> {
+    name_checks(is_parallel, replies).into_iter().map(|(state, _)| state).collect()
+}
+
+#[test]
+fn right_answers_share_one_line() {
+    let checks = name_checks(false, &[reply("nord", Ok(ACTIVE)), reply("sued", Ok(ACTIVE))]);
+    assert!(matches!(&checks[..], [(State::Ready, text)] if text.contains("nord, sued")), "{checks:?}");
+}
+
+#[test]
+fn each_failing_name_server_is_a_gap() {
+    let misses = [Miss::Silent, Miss::Unresolved, Miss::SpecialAddress, Miss::NotAuthoritative, Miss::Code("X".into())];
+    let answers: [&[&str]; 3] = [&[], &["192.0.2.9"], &ACTIVE[..1]];
+    for result in misses.map(Err).into_iter().chain(answers.map(Ok)) {
+        let checks = name_checks(false, &[reply("sued", result), reply("nord", Ok(ACTIVE))]);
+        assert!(matches!(&checks[..], [(State::Ready, _), (State::Gap, text)] if text.contains("sued")), "{checks:?}");
+    }
+}
+
+#[test]
+fn name_is_unknown_if_no_server_responds() {
+    let silent = [reply("nord", Err(Miss::Silent)), reply("sued", Err(Miss::Unresolved))];
+    assert_eq!(name_states(false, &silent), [State::Unknown]);
+}
+
+#[test]
+fn address_without_a_route_is_not_a_gap() {
+    let states = |server| name_states(false, &[reply("nord", Ok(ACTIVE)), reply(server, Err(Miss::NoRoute))]);
+    assert_eq!([states("nord")[1], states("sued")[1]], [State::Unchecked, State::Unknown]);
+}
+
+#[test]
+fn parallel_name_may_lead_to_some_active_copies() {
+    let answers: [&[&str]; 3] = [&ACTIVE[..1], &[], &["192.0.2.1", "192.0.2.9"]];
+    let states = answers.map(|answer| name_states(true, &[reply("nord", Ok(answer))])[0]);
+    assert_eq!(states, [State::Ready, State::Gap, State::Gap]);
+}
+
+#[test]
+fn longer_ttl_is_a_gap() {
+    let mut slow = reply("nord", Ok(ACTIVE));
+    slow.result.as_mut().unwrap().ttl = 777;
+    assert!(matches!(&name_checks(false, &[slow])[..], [(State::Gap, text)] if text.contains("777")));
 }

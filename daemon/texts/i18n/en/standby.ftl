@@ -52,6 +52,7 @@ standby-manifests-untried = { $object } cannot be tried: { $reason }
 standby-manifests-not-asked = this page does not ask the API server. Run: { $command }
 
 standby-tls-valid = { $secret } is valid until { $end }
+standby-tls-expiring = { $secret } expires soon, at { $end }. Replace it
 standby-tls-expired = { $secret } expired at { $end }. Replace it
 standby-tls-sealed = { $secret } is sealed for the standby's site; its end cannot be read here
 standby-tls-not-sealed = { $secret } is not sealed for the standby's site. Seal it with "verbund secret reseal"
@@ -67,6 +68,23 @@ standby-name-no-zone = { $host } is not in a zone. A coordinator must apply one
 standby-name-not-listed = { $host } is not answered, because the zone { $zone } does not list { $organisation }. A coordinator must add it
 standby-name-no-address = { $host } would lead nowhere, because { $cluster } has no address in the network { $network }. Its Plattformbetreiber sets one with "verbund update cluster { $cluster } --address { $network }=IP"
 
+standby-dns-answered = { $host } is answered by { $servers }; TTL { $ttl } s
+standby-dns-not-asked = this page does not ask the name servers. Run: { $command }
+standby-dns-nothing-active = { $host }: the name servers were not asked, because no active copy has an address in the zone's network
+standby-dns-unreachable = { $host }: no name server answers this machine: { $servers }. They are down, or this machine cannot reach them over UDP
+standby-dns-unresolved = { $host }: this machine cannot resolve the name server { $server }
+standby-dns-no-route = { $host }: this machine has no route to { $server }
+standby-dns-special-address = { $host }: { $server } was not asked, because a name server cannot have that address. A coordinator must correct the zone
+standby-dns-silent = { $host }: { $server } does not answer. Check that it runs, and that its port is open for UDP and TCP
+standby-dns-code = { $host }: { $server } answers { $code }
+standby-dns-not-authoritative = { $host }: the answer of { $server } is not authoritative. It does not have the zone, or a resolver intercepts the query
+standby-dns-no-address = { $host }: { $server } answers without an address instead of { $expected }
+standby-dns-other = { $host }: { $server } answers { $got } instead of { $expected }
+standby-dns-unwritten = { $host }: { $server } has the right address, but no site has written it, so it would not follow a failover
+standby-dns-long-ttl = { $host }: { $server } answers with a TTL of { $ttl } s instead of { $wanted } s
+standby-dns-check-key = { $problem }. Check that a site has the zone's key in names.keyFiles, and run "verbund status" there
+
+standby-drill-activated = began { $ago } ago ({ $time }); { $cluster } became active after { $after }. Its report has the time until that copy was ready
 standby-drill = began { $ago } ago ({ $time }); its report has the result
 standby-drill-none = none among its recent changes. Run: { $command }
 

@@ -8,7 +8,7 @@ use verbund_model::view::Kind;
 use verbund_operations::lists::Lists as _;
 use verbund_operations::moves::known;
 use verbund_operations::silence::Silences;
-use verbund_operations::standby::{Check, Details, Facts, Outline, Readiness, assess};
+use verbund_operations::standby::{Check, Details, Facts, Outline, Readiness, ask_name_servers, assess};
 use verbund_texts::both;
 use verbund_view::standby::table;
 
@@ -27,7 +27,9 @@ pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
     let report = client.why(name).await.map(|read| read.value).map_err(|failure| failure.problem().to_owned());
     let mut details = Details::read(&*client, workload, report).await?;
     if let Some(standby) = facts.standby(name) {
-        details.try_manifests(&client, &standby.cluster).await;
+        let ((), replies) =
+            tokio::join!(details.try_manifests(&client, &standby.cluster), ask_name_servers(&facts, &outline[0]));
+        details.name_replies = Some(replies);
     }
     let readiness = assess(&facts, &outline[0], Some(&details));
     app.output.value(&value(&readiness), || {

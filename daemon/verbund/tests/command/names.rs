@@ -2,7 +2,7 @@
 
 #[allow(dead_code, reason = "the tests of `verbund-names` use the rest")]
 #[path = "../../../names/tests/names/bind.rs"]
-mod bind;
+pub mod bind;
 
 use std::fs;
 
@@ -112,6 +112,15 @@ async fn names_follow_a_failover_until_the_quorum_is_lost() {
     until("the daemon did not answer again", || dig(ports[0], "fach.dvc.example A").status() == "NOERROR");
 }
 
+/// Returns true if `describe standby fach` has a check of a name with this state and part of a text.
+fn has_name_check(federation: &Federation, state: &str, part: &str) -> bool {
+    let said = federation.cli.say(&["--context", COORDINATOR, "describe", "standby", "fach", "-o", "json"]).unwrap();
+    let described: Value = serde_json::from_str(&said.out).unwrap();
+    described["checks"].as_array().unwrap().iter().any(|check| {
+        check["subject"] == "name" && check["state"] == state && check["text"]["en"].as_str().unwrap().contains(part)
+    })
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn foreign_name_is_reported_until_it_is_adopted() {
     let named = Named::at(port(), "fach A 203.0.113.1");
@@ -128,8 +137,12 @@ async fn foreign_name_is_reported_until_it_is_adopted() {
     let log = fs::read_to_string(federation.sites[0].log()).unwrap();
     assert_eq!(log.matches("has records that this federation did not create").count(), 1, "{log}");
 
+    until("the foreign address was not a gap", || has_name_check(&federation, "gap", "203.0.113.1"));
+
     named.edit("update add _verbund.fach.amt.example 60 TXT adopt");
     until("the name was not adopted", || addresses(named.port, "fach.amt.example") == [ingress(1)] && !warns());
+    let answered = format!("answered by {}; TTL 2 s", named.address());
+    until("the answer was not shown", || has_name_check(&federation, "ready", &answered));
 
     operator.apply(&federation, 0, &[fach(&[])]).await.unwrap();
     until("the name was not removed", || addresses(named.port, "fach.amt.example").is_empty());

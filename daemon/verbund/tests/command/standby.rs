@@ -2,6 +2,8 @@
 
 use serde_json::{Value, json};
 
+use crate::cli::port;
+use crate::names::bind::Named;
 use crate::two_clusters::{Scene, TestCluster, workload};
 
 fn apply(scene: &Scene, spec: &Value) {
@@ -35,14 +37,27 @@ fn each_gap_is_named_until_its_cause_is_gone() {
     rejections(&scene, &sued);
     certificate(&scene);
     names(&scene);
+    name_servers(&scene);
 
     drop(agent);
     scene.check(4, "copy", "unknown", "does not answer");
     let _sued = scene.agent("sued-1", &sued);
     scene.check(0, "drill", "note", "verbund drill fach");
-    scene.run("anna", "update cluster nord-1 --address ndb=10.0.0.1").expect(0);
     scene.run("anna", &format!("drill fach --yes --report {}", scene.cli.text("drill.json"))).expect(0);
-    scene.check(0, "drill", "note", "began");
+    scene.check(0, "drill", "note", "sued-1 became active after");
+}
+
+#[test]
+fn missing_image_is_a_gap_until_it_is_copied() {
+    let scene = Scene::new();
+    let (nord, sued) = (TestCluster::new("192.0.2.1", false), TestCluster::new("192.0.2.2", false));
+    let _nord = scene.agent("nord-1", &nord);
+    apply(&scene, &workload(&[]));
+    sued.copy_images(Err("manifest unknown"));
+    let _sued = scene.agent("sued-1", &sued);
+    scene.check(4, "copy", "gap", "cannot copy image registry.example/web");
+    sued.copy_images(Ok(()));
+    scene.check(0, "copy", "ready", "");
 }
 
 fn volumes(scene: &Scene) {
@@ -104,6 +119,7 @@ fn names(scene: &Scene) {
     };
     addresses();
     scene.check(0, "name", "ready", "10.0.0.2");
+    scene.check(0, "name", "unchecked", "no active copy has an address");
     assert!(scene.run("anna", "get cluster-addresses").out.contains("ndb=10.0.0.2"));
     assert_eq!(scene.warning(), None);
     scene.run("bert", "delete cluster-addresses sued-1 --yes").expect(0);
@@ -115,4 +131,28 @@ fn names(scene: &Scene) {
     scene.check(4, "name", "gap", "not in a zone");
     zone("dataport");
     assert!(scene.run("one", "audit list").expect(0).out.contains("set the DNS zone dvc.example for dataport"));
+}
+
+/// No site has the key of this zone, so nothing writes its records.
+fn name_servers(scene: &Scene) {
+    let named = Named::at(port(), "");
+    let updates = json!({ "server": named.address(), "keyName": "verbund" });
+    let zone = json!({ "organisations": ["dataport"], "network": "ndb", "updates": updates });
+    scene.apply("one", "Zone", "amt.example", &zone).expect(0);
+    let mut spec = workload(&[]);
+    spec["names"] = json!([{ "host": "fach.amt.example" }]);
+    apply(scene, &spec);
+    scene.run("anna", "update cluster nord-1 --address ndb=10.0.0.1").expect(0);
+    scene.check(
+        4,
+        "name",
+        "gap",
+        "answers without an address instead of 10.0.0.1. Check that a site has the zone's key",
+    );
+    assert_eq!(scene.warning(), None, "status asks no name server");
+    named.edit("update add fach.amt.example 2 A 10.0.0.1");
+    scene.check(4, "name", "gap", "no site has written it");
+    drop(named);
+    scene.check(4, "name", "unknown", "no name server answers this machine");
+    apply(scene, &workload(&[]));
 }

@@ -7,8 +7,8 @@ use std::sync::{Arc, Mutex};
 use serde_json::{Value, json};
 use verbund_agent_core::postgres::DatabaseReading;
 use verbund_agent_core::{
-    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, Object, ObjectKey, Observed, Scope,
-    TryOutcome,
+    ClusterEvent, Driver, ImageAnswers, ImageQuestion, LogLine, LogQuery, Measured, MirrorAnswers, Object, ObjectKey,
+    Observed, Scope, TryOutcome,
 };
 use verbund_agent_simulated::{ApiError, Shape, Simulated};
 use verbund_model::WorkloadName;
@@ -23,6 +23,8 @@ pub struct TestCluster {
     /// True while its primary replicates to the other site.
     replicates: AtomicBool,
     rejected: Mutex<Option<&'static str>>,
+    /// The answer of its site's registry for each image. `None` if its agent copies no images.
+    registry: Mutex<Option<Result<(), &'static str>>>,
 }
 
 impl TestCluster {
@@ -36,6 +38,7 @@ impl TestCluster {
             database: Mutex::default(),
             replicates: false.into(),
             rejected: Mutex::default(),
+            registry: Mutex::default(),
         })
     }
 
@@ -47,6 +50,11 @@ impl TestCluster {
     /// Lets the API server reject all objects of a kind, or none.
     pub fn reject(&self, kind: Option<&'static str>) {
         *self.rejected.lock().unwrap() = kind;
+    }
+
+    /// Lets its agent copy images to a registry, which accepts them or fails with a reason.
+    pub fn copy_images(&self, result: Result<(), &'static str>) {
+        *self.registry.lock().unwrap() = Some(result);
     }
 
     fn rejection(&self, object: &Object) -> Option<String> {
@@ -135,6 +143,16 @@ impl Driver for TestCluster {
 
     fn images(&self, workload: &WorkloadName, questions: &BTreeSet<ImageQuestion>) -> ImageAnswers {
         self.simulated.images(workload, questions)
+    }
+
+    fn has_mirror(&self) -> bool {
+        self.registry.lock().unwrap().is_some()
+    }
+
+    fn mirrored(&self, _: &WorkloadName, images: &BTreeSet<ImageQuestion>) -> MirrorAnswers {
+        let Some(result) = *self.registry.lock().unwrap() else { return MirrorAnswers::new() };
+        let copy = |image: &str| result.map(|()| format!("registry.site.example/{image}")).map_err(str::to_owned);
+        images.iter().map(|question| (question.clone(), copy(&question.image))).collect()
     }
 
     async fn logs(&self, query: &LogQuery) -> Result<Vec<LogLine>, ApiError> {
