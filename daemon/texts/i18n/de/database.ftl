@@ -21,11 +21,11 @@ replica-current = synchron, hat jede bestätigte Zeile
 database-format = { $workload }: { $field } braucht das Log-Format { $format }, aber der Verbund verwendet Format { $current }
 database-no-operator = { $workload } braucht den Operator CloudNativePG, der auf { $clusters } fehlt. Der Plattformbetreiber dort muss ihn installieren.
 database-ca-sealed = { $workload }: Die CA seiner Datenbank ist als Geheimnis { $secret } für { $sites } versiegelt.
-database-ca-sites = { $workload }: Nur bei { $sites } lässt sich die CA seiner Datenbank öffnen. Für einen weiteren Standort versiegelt sie dort: verbund secret reseal { $secret } --workload { $workload } --data-dir VERZEICHNIS --to STANDORT
-database-ca-keys = das Geheimnis { $secret } muss die CA der Datenbank sein, mit den Schlüsseln ca.crt und ca.key, hat aber { $keys }
+database-ca-sites = { $workload }: Die CA seiner Datenbank lässt sich nur bei { $sites } öffnen. Um sie für einen weiteren Standort zu versiegeln, dort ausführen: verbund secret reseal { $secret } --workload { $workload } --data-dir VERZEICHNIS --to STANDORT
+database-ca-keys = das Geheimnis { $secret } ist die CA der Datenbank und braucht die Schlüssel ca.crt und ca.key, hat aber { $keys }
 database-ca-keys-remedy = Beide Schlüssel mit „verbund secret set“ setzen. Oder das Geheimnis löschen, dann legt apply eine CA an: verbund delete secret { $secret }
 database-ca-unusable = das Secret { $secret } ist die CA der Datenbank, aber sein Schlüssel { $key } fehlt oder ist kein PEM-Block „{ $label }“
-database-ca-unusable-remedy = CloudNativePG braucht einen EC-Schlüssel in der Form SEC1; „openssl ec -in ca.key“ wandelt ihn um. Oder das Secret aus den Manifesten entfernen, dann legt apply eine CA an.
+database-ca-unusable-remedy = CloudNativePG braucht einen EC-Schlüssel im Format SEC1; „openssl ec -in ca.key“ wandelt ihn um. Oder das Secret aus den Manifesten entfernen, dann legt apply eine CA an.
 
 did-apply-zone = hat die DNS-Zone { $name } für { $organisations } festgelegt
 did-apply-addresses = hat die Adressen von { $cluster } auf { $addresses } gesetzt
@@ -37,9 +37,9 @@ did-database-discarded = hat die Datenbank von { $workload } auf { $cluster } ve
 
 rows-all = Die Datenbank auf { $cluster } hat jede bestätigte Zeile.
 rows-last = Der Datenbank auf { $cluster } können die letzten Zeilen fehlen.
-rows-since = Der Datenbank auf { $cluster } können alle Zeilen seit { $since } fehlen.
+rows-since = Der Datenbank auf { $cluster } können alle Zeilen fehlen, die seit { $since } geschrieben wurden.
 rows-none = Auf { $cluster } liegt keine brauchbare Kopie der Datenbank.
-failover-rows = ein Failover nach { $cluster } kann bestätigte Zeilen verlieren, und Sie haben das nicht hingenommen
+failover-rows = bei einem Failover nach { $cluster } können bestätigte Zeilen verloren gehen, und Sie haben dem nicht zugestimmt
 failover-rows-remedy = Warten, bis der ausgefallene Standort zurück ist, oder den Verlust mit --accept data-loss hinnehmen. Die alte Datenbank bleibt dann erhalten, bis Sie sie löschen.
 incident-awaits-rows = Ihre Entscheidung ist nötig. Warten Sie, bis die Kopie zurück ist, oder geben Sie die fehlenden Zeilen mit „{ $command }“ auf.
 page-accept-rows = Den Verlust der Zeilen hinnehmen, die der Datenbank auf { $cluster } fehlen. Die alte Datenbank bleibt erhalten, bis Sie sie löschen.

@@ -51,11 +51,11 @@ notice-name-updates-fail = Dieser Knoten kann { $count ->
 notice-name-connection = Die Verbindung ist gescheitert ({ $reason }). Prüfen, ob der Server läuft und ob dieser Knoten ihn über TCP erreicht.
 notice-name-timeout = Der Server antwortet nicht. Prüfen, ob er läuft und ob dieser Knoten ihn über TCP erreicht.
 notice-name-key = Der Server lehnt den Schlüssel ab. Name, Algorithmus und Geheimnis in names.keyFiles mit denen des Servers vergleichen.
-notice-name-clock = Die Uhren dieses Knotens und des Servers weichen um Minuten voneinander ab. Beide stellen.
+notice-name-clock = Die Uhren dieses Knotens und des Servers weichen um Minuten voneinander ab. Beide Uhren synchronisieren.
 notice-name-unverified = Die Antwort hat keine gültige Signatur. Prüfen, ob updates.server der primäre Nameserver ist und ob kein Proxy seine Antworten ändert.
 notice-name-not-authoritative = Der Server ist für { $host } nicht autoritativ. In updates.server den primären Nameserver der Zone angeben.
 notice-name-refused = Der Server antwortet für { $host } mit { $code }. Prüfen, ob er der primäre Nameserver der Zone ist und ob der Schlüssel dort Einträge der Typen A, AAAA und TXT abfragen und ändern darf.
-notice-name-foreign = { $host } oder _verbund.{ $host } hat Einträge, die dieser Verbund nicht angelegt hat. Sie auf dem Server löschen, oder die Adressen mit dem TXT-Eintrag „adopt“ unter _verbund.{ $host } übergeben.
+notice-name-foreign = { $host } oder _verbund.{ $host } hat Einträge, die dieser Verbund nicht angelegt hat. Diese Einträge auf dem Server löschen, oder die Adressen mit dem TXT-Eintrag „adopt“ unter _verbund.{ $host } übergeben.
 notice-name-ahead = Der TXT-Eintrag _verbund.{ $host } ist neuer als das Log des Verbunds. Seinen Text durch „adopt“ ersetzen.
 notice-name-contended = Andere Absender ändern { $host } immer wieder. Wenn das anhält, prüfen, wer den Schlüssel noch hat.
 
