@@ -58,7 +58,7 @@ pub enum Act {
         objects: Vec<ObjectKey>,
     },
     /// Prevents pods from starting: marks the namespace as fenced, then sets the quota to zero pods, unless replicas may run.
-    SetQuotaZero { objects: Vec<Arc<Object>> },
+    ForbidPods { objects: Vec<Arc<Object>> },
     /// Stops traffic, by applying Services that select no pods.
     CutTraffic { objects: Vec<Arc<Object>> },
     /// Stops all pods of the namespace.
@@ -92,7 +92,7 @@ impl Act {
     /// Returns true for a step of fencing, which closes the namespace or ends its pods.
     #[must_use]
     pub const fn is_fencing(&self) -> bool {
-        matches!(self, Self::SetQuotaZero { .. } | Self::CutTraffic { .. }) || self.stops_pods()
+        matches!(self, Self::ForbidPods { .. } | Self::CutTraffic { .. }) || self.stops_pods()
     }
 
     /// Returns true for the step of fencing that ends pods.

@@ -344,7 +344,7 @@ impl<D: Driver> Reconciler<D> {
         }
         let failed = |error: D::Error| error.to_string();
         match act {
-            Act::EnsureNamespace { objects } | Act::SetQuotaZero { objects } | Act::CutTraffic { objects } => {
+            Act::EnsureNamespace { objects } | Act::ForbidPods { objects } | Act::CutTraffic { objects } => {
                 if matches!(act, Act::EnsureNamespace { .. }) {
                     self.note_epoch(workload, target);
                 }
@@ -482,7 +482,7 @@ const fn act_name(act: &Act) -> &'static str {
         Act::EnsureNamespace { .. } => "ensure namespace",
         Act::Apply { .. } => "apply",
         Act::Prune { .. } => "prune",
-        Act::SetQuotaZero { .. } => "set quota to zero",
+        Act::ForbidPods { .. } => "forbid pods",
         Act::CutTraffic { .. } => "cut traffic",
         Act::DeletePods { .. } | Act::StopPods { .. } => "delete pods",
         Act::RestartPods { .. } => "restart pods",

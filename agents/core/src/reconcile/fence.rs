@@ -83,7 +83,7 @@ impl Work<'_> {
         if !is_fenced(facts, observed) {
             let fenced = Facts { fenced: true, standby: false, ..facts.clone() };
             let objects = vec![Arc::new(base::namespace(&fenced)), Arc::new(base::quota(&facts.workload, None))];
-            self.push(Act::SetQuotaZero { objects }, why.clone());
+            self.push(Act::ForbidPods { objects }, why.clone());
         }
         if let Some((copy, context)) = copy {
             self.cut(copy, observed, context, why);
@@ -104,7 +104,7 @@ impl Work<'_> {
     ) {
         if !facts.fenced {
             let closed = base::namespace(&Facts { fenced: true, standby: true, ..facts.clone() });
-            self.push(Act::SetQuotaZero { objects: vec![Arc::new(closed)] }, why.clone());
+            self.push(Act::ForbidPods { objects: vec![Arc::new(closed)] }, why.clone());
         }
         self.cut(copy, observed, context, why);
         let running = observed.pods.iter().filter(|pod| !pod.is_replica && !pod.ended && !pod.terminating);

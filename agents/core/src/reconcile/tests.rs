@@ -59,7 +59,7 @@ fn acts(actions: &[Action]) -> Vec<&'static str> {
         Act::EnsureNamespace { .. } => "namespace",
         Act::Apply { .. } => "apply",
         Act::Prune { .. } => "prune",
-        Act::SetQuotaZero { .. } => "quota",
+        Act::ForbidPods { .. } => "quota",
         Act::CutTraffic { .. } => "traffic",
         Act::DeletePods { .. } | Act::StopPods { .. } => "pods",
         Act::RestartPods { .. } => "restart",

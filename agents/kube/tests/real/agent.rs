@@ -114,7 +114,7 @@ impl Agent {
 
     async fn carry_out(&self, workload: &WorkloadName, act: Act) -> Result<()> {
         let objects: Vec<Arc<Object>> = match act {
-            Act::EnsureNamespace { objects } | Act::SetQuotaZero { objects } | Act::CutTraffic { objects } => objects,
+            Act::EnsureNamespace { objects } | Act::ForbidPods { objects } | Act::CutTraffic { objects } => objects,
             Act::Apply { object } | Act::MarkStopped { object } => vec![object],
             Act::Prune { objects } => {
                 for key in objects {

@@ -19,7 +19,7 @@ pub(super) struct Toy {
 impl Toy {
     pub(super) fn carry_out(&mut self, act: &Act) -> Result<(), String> {
         match act {
-            Act::EnsureNamespace { objects } | Act::SetQuotaZero { objects } | Act::CutTraffic { objects } => {
+            Act::EnsureNamespace { objects } | Act::ForbidPods { objects } | Act::CutTraffic { objects } => {
                 objects.iter().try_for_each(|object| self.apply(object))
             }
             Act::Apply { object } | Act::MarkStopped { object } => self.apply(object),
