@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 use verbund_model::Document;
-use verbund_model::resource::{ApiKind, WorkloadSpec};
+use verbund_model::resource::{ApiKind, Data, WorkloadSpec};
 
 use crate::names;
 use crate::object::{ObjectKey, declared};
@@ -40,26 +40,26 @@ pub struct Claim {
     pub way: Option<Way>,
 }
 
-/// Returns the objects in manifests that claim volumes, in the order of the manifests.
-pub fn claims(manifests: &[Document]) -> Vec<Claim> {
-    // Most workloads claim no volumes, and searching the text for a word is faster than parsing it.
-    let may = |document: &&Document| document.as_str().contains("olume") || document.as_str().contains("torage");
-    let mut found = Vec::new();
-    manifests.iter().filter(may).for_each(|document| find(&document.to_value(), &mut found));
-    found
-}
-
-/// Returns kind and name of the objects that claim volumes, but do not declare what happens to their data.
+/// Returns the objects of a workload that claim volumes, in the order of the manifests. The database in `data` is left out,
+/// because it follows the workload.
 #[must_use]
-pub fn undeclared(manifests: &[Document]) -> Vec<String> {
-    claims(manifests).into_iter().filter(|claim| claim.way.is_none()).map(|claim| claim.object).collect()
+pub fn of(spec: &WorkloadSpec) -> Vec<Claim> {
+    claims(&spec.manifests, spec.data.as_ref())
 }
 
-/// Like [`undeclared`], but without the database in `data`, which follows the workload.
+/// Returns kind and name of the objects in [`of`] that do not declare what happens to their data.
 #[must_use]
 pub fn staying(spec: &WorkloadSpec) -> Vec<String> {
-    let database = spec.data.as_ref().map(|data| format!("Cluster {}", data.postgres));
-    undeclared(&spec.manifests).into_iter().filter(|object| Some(object) != database.as_ref()).collect()
+    of(spec).into_iter().filter(|claim| claim.way.is_none()).map(|claim| claim.object).collect()
+}
+
+fn claims(manifests: &[Document], data: Option<&Data>) -> Vec<Claim> {
+    // Most workloads claim no volumes, and searching the text for a word is faster than parsing it.
+    let may = |document: &&Document| document.as_str().contains("olume") || document.as_str().contains("torage");
+    let bodies = manifests.iter().filter(may).map(Document::to_value);
+    let mut found = Vec::new();
+    bodies.filter(|body| data.is_none_or(|data| !data.is_cluster(body))).for_each(|body| find(&body, &mut found));
+    found
 }
 
 fn find(body: &Value, found: &mut Vec<Claim>) {
@@ -122,7 +122,7 @@ mod tests {
 
     fn found(bodies: &[Value]) -> Vec<(String, Option<Way>)> {
         let documents: Vec<Document> = bodies.iter().map(|body| Document::from_value(body).unwrap()).collect();
-        claims(&documents).into_iter().map(|claim| (claim.object, claim.way)).collect()
+        claims(&documents, None).into_iter().map(|claim| (claim.object, claim.way)).collect()
     }
 
     fn object(api: &str, kind: &str, spec: &Value) -> Value {
@@ -177,7 +177,14 @@ mod tests {
         let listed = found(&[json!({ "apiVersion": "v1", "kind": "List", "items": all })]);
         let ways: Vec<Option<Way>> = listed.into_iter().map(|(_, way)| way).collect();
         assert_eq!(ways, [Some(Way::Disposable), Some(Way::Replicated), None, None]);
-        let documents: Vec<Document> = all.iter().map(|body| Document::from_value(body).unwrap()).collect();
-        assert_eq!(undeclared(&documents), ["PersistentVolumeClaim x", "PersistentVolumeClaim x"]);
+    }
+
+    #[test]
+    fn only_the_database_in_data_is_left_out() {
+        let cluster = |api: &str| object(api, "Cluster", &json!({ "storage": { "size": "1Gi" } }));
+        let all = [cluster("postgresql.cnpg.io/v1"), cluster("other.example/v1")];
+        let documents = all.map(|body| Document::from_value(&body).unwrap());
+        assert_eq!(claims(&documents, None).len(), 2);
+        assert_eq!(claims(&documents, Some(&Data { postgres: "x".to_owned(), wait: 0 })).len(), 1);
     }
 }

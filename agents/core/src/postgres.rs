@@ -196,13 +196,13 @@ impl<'a> Database<'a> {
     }
 
     fn promotion_token(&self) -> Option<&'a str> {
-        self.replication().filter(|log| !log.serving && self.is_primary())?.token.as_deref()
+        self.replication().filter(|_| self.is_primary())?.promotion_token()
     }
 }
 
-/// Returns true if a workload waits for its database to change, so that the agent should sample it often.
+/// Returns true if the next step of a copy waits for a sample: it is starting, stopping, or its standby is joining.
 #[must_use]
-pub fn is_changing(copy: &DesiredCopy, seen: &Seen) -> bool {
+pub fn needs_frequent_samples(copy: &DesiredCopy, seen: &Seen) -> bool {
     let Some(wanted) = &copy.database else { return false };
     let joins =
         |log: &Replication| wanted.synchronous && matches!(log.state, ReplicaState::Streaming | ReplicaState::Joining);
@@ -215,7 +215,7 @@ pub fn is_changing(copy: &DesiredCopy, seen: &Seen) -> bool {
     }
 }
 
-/// Returns true while the operator promotes or demotes the database of a copy. It would check some steps again only after 10 s.
+/// Returns true while the operator promotes or demotes the database of a copy.
 #[must_use]
 pub fn waits_for_operator(copy: &DesiredCopy) -> bool {
     let log = copy.database.as_ref().and_then(|wanted| wanted.replication.as_ref());

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_agent_core::postgres::{
-    DatabaseReading, Sample, Seen, Tracker, is_changing, is_hopeless, waits_for_operator,
+    DatabaseReading, Sample, Seen, Tracker, is_hopeless, needs_frequent_samples, waits_for_operator,
 };
 use verbund_agent_core::{DesiredCopy, DesiredDatabase, DesiredRole, Driver, LogQuery};
 use verbund_lease::Tick;
@@ -88,7 +88,7 @@ fn due(shared: &Shared, all: &mut BTreeMap<WorkloadName, Watched>, room: usize) 
         if !watched.copy.as_ref().is_some_and(|before| Arc::ptr_eq(before, copy)) {
             (watched.copy, watched.changed) = (Some(copy.clone()), now);
         }
-        let hurries = now < watched.changed + HURRY && is_changing(copy, &shared.seen_database(copy));
+        let hurries = now < watched.changed + HURRY && needs_frequent_samples(copy, &shared.seen_database(copy));
         if !watched.is_running && (hurries || watched.sampled <= watched.changed || now >= watched.sampled + INTERVAL) {
             due.push((watched.sampled, copy));
         }
@@ -129,6 +129,7 @@ async fn look<D: Driver>(driver: &D, copy: &DesiredCopy) -> Result<(Seen, Option
     Ok((seen, reading.address()))
 }
 
+/// Makes the operator check a database whose role changes. It would check some steps again only after 10 s.
 async fn nudge<D: Driver>(driver: &D, copy: &DesiredCopy, mark: u64) {
     if let Some(wanted) = copy.database.as_ref().filter(|_| waits_for_operator(copy))
         && let Err(error) = driver.nudge(&copy.workload, &wanted.data, mark).await

@@ -398,7 +398,7 @@ const fn is_gone(copy: &DesiredCopy) -> bool {
 /// Returns the lineage of the primary, if the copy is a standby whose database does not follow it.
 fn detached(copy: &DesiredCopy) -> Option<u64> {
     let log = copy.database.as_ref()?.replication.as_ref()?;
-    (copy.role == DesiredRole::Standby && log.follower().is_none()).then_some(log.lineage)
+    (copy.role == DesiredRole::Standby && log.detached().is_some()).then_some(log.lineage)
 }
 
 /// Returns the part of a desired state that concerns the lease.

@@ -6,7 +6,6 @@ mod rows;
 
 use serde_json::Value;
 use verbund_agent_core::ObjectKey;
-use verbund_agent_core::claims::{self, Claim};
 use verbund_machine::planner::{ClusterReport, Reason, Report};
 use verbund_model::WorkloadName;
 use verbund_model::resource::{ApiKind, Data, ReplicaState, Replication, Workload};
@@ -14,7 +13,7 @@ use verbund_model::view::Kind;
 use verbund_texts::listed;
 
 pub use self::connections::DatabaseConnection;
-pub use self::rows::{Rows, Successor};
+pub use self::rows::Successor;
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::{from_resource, t, why};
@@ -37,13 +36,6 @@ pub fn state(state: ReplicaState) -> String {
         ReplicaState::Joining => t!("replica-joining"),
         ReplicaState::Current => t!("replica-current"),
     }
-}
-
-/// Returns the objects that claim volumes, except the database.
-pub(crate) fn other_claims(workload: &Workload) -> Vec<Claim> {
-    let Some(data) = &workload.spec.data else { return claims::claims(&workload.spec.manifests) };
-    let others = workload.spec.manifests.iter().filter(|manifest| !data.is_cluster(&manifest.to_value()));
-    claims::claims(&others.cloned().collect::<Vec<_>>())
 }
 
 fn kind_of(object: &Value) -> ApiKind {

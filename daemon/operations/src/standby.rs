@@ -8,18 +8,20 @@ mod name_servers;
 #[cfg(test)]
 mod tests;
 
-use verbund_agent_core::claims::Way;
+use verbund_agent_core::claims::{self, Way};
 use verbund_agent_core::{TriedObject, TryOutcome};
 use verbund_machine::planner::Report;
 use verbund_model::phrase::ToPhrase as _;
-use verbund_model::resource::{CopyPhase, CopyRole, Millis, Mode, PlacedCopy, ReplicaState, Replication, ServedName};
+use verbund_model::resource::{
+    CopyPhase, CopyRole, Millis, Mode, PlacedCopy, ReplicaState, Replication, Rows, ServedName,
+};
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{age, listed, local};
 
 pub use self::check::{Check, State, Subject};
 pub use self::facts::{Details, Facts, LastDrill, Outline};
 pub use self::name_servers::{NameReplies, ask_name_servers};
-use crate::database::{self, Rows, Successor};
+use crate::database::{self, Successor};
 use crate::exit::Exit;
 use crate::{silence, t, volumes, why};
 
@@ -181,15 +183,19 @@ impl Assessment<'_> {
             let text = move || t!("standby-data-moving", cluster = cluster.to_string(), command = command.as_str());
             self.add(Subject::Data, State::Gap, text);
         }
-        match replication.standby.clone().map(|standby| (Rows::at(replication, &standby), standby)) {
+        match replication.standby.clone().map(|standby| (replication.rows_at(&standby), standby)) {
             None => self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-nowhere")),
             Some((Rows::All, _)) => self.add(Subject::Data, State::Ready, move || database::state(state)),
             // The owner has chosen this, so `status` does not warn.
             Some(_) if rpo > 0 && state == ReplicaState::Streaming => {
                 self.add(Subject::Data, State::DataLoss, move || t!("standby-data-asynchronous", rpo = rpo));
             }
-            Some((rows, standby)) => self.warn_if(true, Subject::Data, State::DataLoss, move || {
-                t!("standby-data-behind", state = database::state(state), rows = rows.text(&standby))
+            Some((rows, cluster)) => self.warn_if(true, Subject::Data, State::DataLoss, move || {
+                t!(
+                    "standby-data-behind",
+                    state = database::state(state),
+                    rows = Successor { cluster: cluster.clone(), rows }.text()
+                )
             }),
         }
         for (cluster, _) in replication.copies.iter().filter(|(_, copy)| copy.kept) {
@@ -206,7 +212,7 @@ impl Assessment<'_> {
         if let Some(objects) = volumes::staying(workload) {
             self.add(Subject::Data, State::DataLoss, move || t!("standby-volumes-stay", objects = objects.as_str()));
         }
-        let claims = database::other_claims(workload);
+        let claims = claims::of(&workload.spec);
         let replicated: Vec<_> = claims.into_iter().filter(|claim| claim.way == Some(Way::Replicated)).collect();
         if !replicated.is_empty() {
             let objects = listed(replicated.iter().map(|claim| &claim.object));

@@ -8,7 +8,7 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use verbund_model::instant::rfc3339;
-use verbund_model::resource::{ChangeKind, ChangeTicket, Incident, MaintenanceOf, Millis};
+use verbund_model::resource::{ChangeKind, ChangeTicket, Incident, MaintenanceOf, Rows};
 use verbund_model::{ClusterName, SiteName};
 
 use crate::format::REASONS_ARE_VALUES;
@@ -88,22 +88,13 @@ pub(crate) enum IncidentReason {
     /// The copy cannot continue, and its standby may lack rows.
     RowsMissing {
         cluster: ClusterName,
-        standby: StandbyRows,
+        standby: Rows,
     },
     /// A person reported it.
     Reported {
         /// In that person's words.
         report: String,
     },
-}
-
-/// The rows that a standby has.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) enum StandbyRows {
-    None,
-    Until(Millis),
-    AllButTheLast,
 }
 
 impl fmt::Display for Purpose {
@@ -151,11 +142,10 @@ impl fmt::Display for IncidentReason {
             Self::RowsMissing { cluster, standby } => {
                 write!(f, "the copy at cluster {cluster} is down, and there is no automatic failover: ")?;
                 match standby {
-                    StandbyRows::None => f.write_str("no standby has the database"),
-                    StandbyRows::Until(time) => {
-                        write!(f, "the standby lacks the rows written since {}", rfc3339(*time))
-                    }
-                    StandbyRows::AllButTheLast => f.write_str("the standby may lack the last rows"),
+                    Rows::None => f.write_str("no standby has the database"),
+                    Rows::Until(time) => write!(f, "the standby lacks the rows written since {}", rfc3339(*time)),
+                    Rows::AllButTheLast => f.write_str("the standby may lack the last rows"),
+                    Rows::All => f.write_str("the standby has every row"),
                 }
             }
             Self::NoCopy { cluster } => write!(f, "no copy may go on at cluster {cluster}"),

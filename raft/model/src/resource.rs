@@ -57,7 +57,7 @@ pub use placement::{
     PlacedCopy, Placement, SignedFinding, Verdict, VoterFinding, Waiting,
 };
 pub use recovery::{Absence, AbsentNode, LogEnd, Recovery, SignedLogEnd};
-pub use replication::{Data, DatabaseCopy, DatabaseReport, ReplicaState, Replication};
+pub use replication::{Data, DatabaseCopy, DatabaseReport, ReplicaState, Replication, Rows};
 pub use review::EvidenceReview;
 pub use secret::{Recipient, Sealed, SealedSecret};
 pub use site::{Der, Node, NodeStanding, Site};

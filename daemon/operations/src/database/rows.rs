@@ -1,48 +1,10 @@
 //! The rows that a failover would lose.
 
-use serde::Serialize;
 use verbund_model::ClusterName;
-use verbund_model::resource::{CopyRole, Millis, Placement, Replication};
+use verbund_model::resource::{CopyRole, Placement, Replication, Rows};
 use verbund_texts::local;
 
 use crate::t;
-
-/// The acknowledged rows that the database in a cluster has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Rows {
-    All,
-    /// It follows the primary, but commits do not wait for it.
-    AllButTheLast,
-    /// It has the rows until this time, and may lack later ones.
-    Until(Millis),
-    None,
-}
-
-impl Rows {
-    #[must_use]
-    pub fn at(replication: &Replication, cluster: &ClusterName) -> Self {
-        if replication.primary == *cluster || replication.current() == Some(cluster) {
-            return Self::All;
-        }
-        if replication.follower() == Some(cluster) {
-            return Self::AllButTheLast;
-        }
-        replication.complete_until(cluster).map_or(Self::None, Self::Until)
-    }
-
-    /// Describes what a failover to `cluster` loses.
-    #[must_use]
-    pub fn text(self, cluster: &ClusterName) -> String {
-        let cluster = cluster.to_string();
-        match self {
-            Self::All => t!("rows-all", cluster = cluster),
-            Self::AllButTheLast => t!("rows-last", cluster = cluster),
-            Self::Until(time) => t!("rows-since", cluster = cluster, since = local(time)),
-            Self::None => t!("rows-none", cluster = cluster),
-        }
-    }
-}
 
 /// The database on which a workload would continue after a failover.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,13 +19,13 @@ impl Successor {
     pub fn of(replication: &Replication, planned: &Placement) -> Option<Self> {
         let active = planned.copies.iter().find(|copy| copy.role == CopyRole::Active).map(|copy| &copy.cluster);
         let cluster = planned.target.as_ref().or(active)?;
-        Some(Self { cluster: cluster.clone(), rows: Rows::at(replication, cluster) })
+        Some(Self { cluster: cluster.clone(), rows: replication.rows_at(cluster) })
     }
 
     /// Returns the new primary of a planned move, if it still waits for the last rows of the old one.
     #[must_use]
     pub fn waiting(replication: &Replication) -> Option<Self> {
-        let waits = replication.token.is_some() && !replication.serving;
+        let waits = replication.promotion_token().is_some();
         waits.then(|| Self { cluster: replication.primary.clone(), rows: Rows::AllButTheLast })
     }
 
@@ -73,9 +35,16 @@ impl Successor {
         self.rows != Rows::All
     }
 
+    /// Describes what a failover to this database loses.
     #[must_use]
     pub fn text(&self) -> String {
-        self.rows.text(&self.cluster)
+        let cluster = self.cluster.to_string();
+        match self.rows {
+            Rows::All => t!("rows-all", cluster = cluster),
+            Rows::AllButTheLast => t!("rows-last", cluster = cluster),
+            Rows::Until(time) => t!("rows-since", cluster = cluster, since = local(time)),
+            Rows::None => t!("rows-none", cluster = cluster),
+        }
     }
 }
 
@@ -86,7 +55,7 @@ mod tests {
 
     #[test]
     fn only_a_current_standby_has_all_rows() {
-        let at = |state: &str, until: Option<Millis>| Rows::at(&replication(state, until), &"sued-1".parse().unwrap());
+        let at = |state: &str, until| replication(state, until).rows_at(&"sued-1".parse().unwrap());
         assert_eq!(at("current", Some(5)), Rows::All);
         assert_eq!(at("joining", Some(5)), Rows::AllButTheLast);
         assert_eq!(at("streaming", Some(5)), Rows::AllButTheLast);
@@ -96,7 +65,7 @@ mod tests {
 
     #[test]
     fn text_says_since_when_rows_may_be_missing() {
-        let text = Rows::Until(1_790_000_000_000).text(&"sued-1".parse().unwrap());
+        let text = Successor { cluster: "sued-1".parse().unwrap(), rows: Rows::Until(1_790_000_000_000) }.text();
         assert!(text.contains("sued-1") && text.contains(&local(1_790_000_000_000)), "{text}");
     }
 }

@@ -93,10 +93,9 @@ fn clearable(
         return conflict(phrase::cleared_elsewhere(workload, &clearing.cluster, cluster));
     }
     let Some(placement) = placement else { return Ok(()) };
-    let is_detached =
-        |log: &Replication| log.serving && log.standby.as_ref() == Some(cluster) && log.follower().is_none();
+    let is_detached = replication.and_then(Replication::detached) == Some(cluster);
     let has_copy = placement.copies.iter().any(|copy| copy.cluster == *cluster);
-    if (has_copy && !replication.is_some_and(is_detached)) || placement.target.as_ref() == Some(cluster) {
+    if (has_copy && !is_detached) || placement.target.as_ref() == Some(cluster) {
         return conflict(phrase::copy_is_wanted(workload, cluster));
     }
     if placement.epoch != clearing.epoch {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
 
 use verbund_model::resource::{
-    AwaitedDecision, CopyRole, FailoverAuthority, Incident, Lease, Observation, Placement, Presence, Replication,
+    AwaitedDecision, CopyRole, FailoverAuthority, Incident, Lease, Observation, Placement, Presence, Replication, Rows,
     VoterFinding, Waiting, Workload,
 };
 use verbund_model::view::Change;
@@ -15,7 +15,7 @@ use super::ticket::given_name;
 use crate::command_context::{CommandContext, Decision, conflict, within};
 use crate::limits::{KEPT_TICKETS, MAX_OPEN_REPORTS};
 use crate::object::Object;
-use crate::reason::{IncidentReason, StandbyRows};
+use crate::reason::IncidentReason;
 
 /// The prefix of the names that the federation gives to incidents.
 pub(super) const INCIDENT: &str = "inc-";
@@ -266,14 +266,8 @@ impl CommandContext<'_> {
 
 /// Returns the reason against a failover, unless the standby has every acknowledged row.
 fn rows_missing(replication: &Replication) -> Option<IncidentReason> {
-    let until = replication.standby.as_ref().and_then(|standby| replication.complete_until(standby));
-    let standby = match (replication.follower(), until) {
-        _ if replication.current().is_some() => return None,
-        (Some(_), _) => StandbyRows::AllButTheLast,
-        (None, Some(time)) => StandbyRows::Until(time),
-        (None, None) => StandbyRows::None,
-    };
-    Some(IncidentReason::RowsMissing { cluster: replication.primary.clone(), standby })
+    let standby = replication.standby.as_ref().map_or(Rows::None, |standby| replication.rows_at(standby));
+    (standby != Rows::All).then(|| IncidentReason::RowsMissing { cluster: replication.primary.clone(), standby })
 }
 
 /// Returns true if a person reported the incident. Then only a person closes it.

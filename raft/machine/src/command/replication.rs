@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{
-    Cause, CopyRole, DatabaseReport, Millis, Placement, ReplicaState, Replication, Workload,
+    Cause, CopyRole, DatabaseReport, Millis, Placement, ReplicaState, Replication, Rows, Workload,
 };
 use verbund_model::{Accepted, ClusterName, Refusal, WorkloadName};
 
@@ -187,24 +187,19 @@ impl CommandContext<'_> {
         let replication = &replication.value;
         let active = placement.copies.iter().find(|copy| copy.role == CopyRole::Active).map(|copy| &copy.cluster);
         let Some(place) = placement.target.as_ref().or(active) else { return Ok(None) };
-        if *place == replication.primary || replication.current() == Some(place) {
-            return Ok(None);
+        match replication.rows_at(place) {
+            Rows::All => Ok(None),
+            _ if accepted => Ok(Some(Replication { loss_accepted: Some(place.clone()), ..replication.clone() })),
+            Rows::Until(since) => Err(conflict(phrase::rows_missing_since(place, Phrase::Time(since)))),
+            Rows::AllButTheLast | Rows::None => Err(conflict(phrase::last_rows_missing(place))),
         }
-        if accepted {
-            return Ok(Some(Replication { loss_accepted: Some(place.clone()), ..replication.clone() }));
-        }
-        let since = replication.complete_until(place).filter(|_| replication.follower() != Some(place));
-        Err(conflict(match since {
-            Some(since) => phrase::rows_missing_since(place, Phrase::Time(since)),
-            None => phrase::last_rows_missing(place),
-        }))
     }
 
     /// Promotes the new primary of a planned move without the last rows, if it still waits for them. Otherwise it would wait
     /// permanently for an old primary that is lost. Returns false if it does not wait.
     pub(crate) fn stop_waiting_for_rows(&mut self, name: &WorkloadName, to: Option<&ClusterName>) -> bool {
         let found = self.state.find::<Replication>(name).map(|found| &found.value);
-        let waits = |one: &&Replication| one.token.is_some() && !one.serving && to == Some(&one.primary);
+        let waits = |one: &&Replication| one.promotion_token().is_some() && to == Some(&one.primary);
         let Some(mut replication) = found.filter(waits).cloned() else { return false };
         self.fork(&mut replication, false);
         self.put(replication);

@@ -62,6 +62,20 @@ impl ReplicaState {
     }
 }
 
+/// The acknowledged rows that the database in a cluster has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Rows {
+    /// It is the primary, or its current standby.
+    All,
+    /// It follows the primary, but commits do not wait for it.
+    AllButTheLast,
+    /// It has the rows until this time, and may lack later ones.
+    Until(Millis),
+    /// It has no usable copy.
+    None,
+}
+
 /// The database in one cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -92,7 +106,8 @@ pub struct Replication {
     pub standby: Option<ClusterName>,
     /// How closely the standby follows.
     pub state: ReplicaState,
-    /// Log index of the last change of `standby` or `state`. Reports about the standby must name it.
+    /// Log index of the last change of `standby`, or of `state` to another value than `current`. Reports about the standby
+    /// must name it.
     pub round: u64,
     /// Log index at which the replication began.
     pub began: u64,
@@ -123,6 +138,30 @@ impl Replication {
     #[must_use]
     pub fn heir(&self) -> Option<&ClusterName> {
         self.follower().filter(|_| self.serving && self.token.is_some())
+    }
+
+    /// Returns the standby if it does not receive the rows that the primary accepts. Only then may a person delete its database.
+    #[must_use]
+    pub fn detached(&self) -> Option<&ClusterName> {
+        self.standby.as_ref().filter(|_| self.serving && self.state == ReplicaState::Detached)
+    }
+
+    /// Returns the token of the old primary while the new one of a planned move waits for the last rows.
+    #[must_use]
+    pub fn promotion_token(&self) -> Option<&str> {
+        self.token.as_deref().filter(|_| !self.serving)
+    }
+
+    /// Returns the acknowledged rows that the database in a cluster has.
+    #[must_use]
+    pub fn rows_at(&self, cluster: &ClusterName) -> Rows {
+        if self.primary == *cluster || self.current() == Some(cluster) {
+            Rows::All
+        } else if self.follower() == Some(cluster) {
+            Rows::AllButTheLast
+        } else {
+            self.complete_until(cluster).map_or(Rows::None, Rows::Until)
+        }
     }
 
     /// Returns [`DatabaseCopy::complete_until`] of a cluster.
