@@ -33,13 +33,17 @@ spec:
   - name: containers
     expression: >-
       (object.spec.containers + object.spec.?initContainers.orValue([])).filter(c, c.name != 'verbund-guard')
+  - name: role
+    expression: object.metadata.?labels[?'verbund.de/role'].orValue('')
   - name: isReplicaAtStandby
     expression: >-
       namespaceObject.metadata.labels[?'verbund.de/standby'].orValue('false') == 'true' &&
-      object.metadata.?labels[?'verbund.de/role'].orValue('') == 'both'
+      variables.role in ['both', 'standby']
   validations:
   - expression: namespaceObject.metadata.labels[?'verbund.de/fenced'].orValue('false') != 'true' || variables.isReplicaAtStandby
-    message: "Verbund has fenced this namespace: no pod starts until the federation activates the workload on this cluster. At a standby, only pods with the label verbund.de/role: both start"
+    message: "Verbund has fenced this namespace: no pod starts until the federation activates the workload on this cluster. At a standby, only pods with the label verbund.de/role: both or standby start"
+  - expression: variables.role != 'standby' || variables.isReplicaAtStandby
+    message: "Verbund: pods with the label verbund.de/role: standby start only at a standby"
   - expression: >-
       variables.fence == 'parallel' || variables.podEpoch >= variables.epoch ||
       (variables.podEpoch == -1 && variables.fence != 'guard')

@@ -366,7 +366,12 @@ impl Judge<'_> {
                 let problem = Problem::NotAllowed { found: said.to_string(), allowed };
                 faults.add(format!("metadata.annotations.{}", names::ROLE), problem);
             }
-            Some(Role::Both) if guarded && !pods::is_inert(kind) => {
+            // The activation deletes such an object.
+            Some(Role::Standby) if pods::is_storage(kind) || pods::is_protected(body) => {
+                let problem = Problem::NotAllowed { found: said.to_string(), allowed: "active, both".to_owned() };
+                faults.add(format!("metadata.annotations.{}", names::ROLE), problem);
+            }
+            Some(Role::Both | Role::Standby) if guarded && !pods::is_inert(kind) => {
                 faults.add(format!("metadata.annotations.{}", names::ROLE), Problem::GuardedStandby);
             }
             Some(_) => {}

@@ -114,7 +114,7 @@ impl MirrorNeeds {
 fn needs(mut manifest: Manifest) -> Vec<Need> {
     let kind = manifest.key.kind.clone();
     let template = template(&kind, &manifest.body);
-    let is_replica = Role::of(&manifest.body) == Some(Role::Both);
+    let is_replica = Role::label(&manifest.body).is_some();
     let question = ImageQuestion::new("", &pods::template(&kind, &manifest.body).unwrap_or(&manifest.body)["spec"]);
     let mut needs = Vec::new();
     each_image(&kind, &mut manifest.body, &mut |image| {

@@ -53,8 +53,8 @@ pub const PAUSED: &str = "verbund.de/paused";
 /// Annotation on an object in a manifest that claims volumes: what happens to their data when the workload moves. `claims::Way`
 /// lists the values.
 pub const DATA: &str = "verbund.de/data";
-/// Annotation on an object in a manifest, and label of its pods: whether it exists only at the active copy, or also at the
-/// standby. `role::Role` lists the values.
+/// Annotation on an object in a manifest, and label of its pods: whether it exists at the active copy, at the standby, or at
+/// both. `role::Role` lists the values.
 pub const ROLE: &str = "verbund.de/role";
 /// Annotation of a database's `Cluster`: the lineage of its rows, as in the workload's `Replication`.
 pub const LINEAGE: &str = "verbund.de/lineage";

@@ -62,6 +62,8 @@ pub struct ObservedPod {
     pub epoch: u64,
     /// True if it may run at a standby, see [`crate::role`].
     pub is_replica: bool,
+    /// True if it may run nowhere else.
+    pub is_standby_only: bool,
     /// True if it has a deletion timestamp.
     pub terminating: bool,
     /// True if all its containers have ended permanently, as reported by the kubelet (phase Succeeded or Failed).

@@ -80,6 +80,20 @@ pub fn may_hold_data(kind: &ApiKind) -> bool {
     }
 }
 
+/// Returns true for volumes, their claims, and definitions (CRDs). Deleting one of them deletes its data.
+pub(crate) fn is_storage(kind: &ApiKind) -> bool {
+    matches!(
+        (kind.group.as_str(), kind.kind.as_str()),
+        ("", "PersistentVolumeClaim" | "PersistentVolume") | ("apiextensions.k8s.io", "CustomResourceDefinition")
+    )
+}
+
+/// Returns true if an object must stay when it leaves the manifests. Verbund and Helm have an annotation for that.
+pub(crate) fn is_protected(body: &Value) -> bool {
+    let annotations = &body["metadata"]["annotations"];
+    annotations[names::PRUNE] == "false" || annotations["helm.sh/resource-policy"] == "keep"
+}
+
 /// Returns true if an object that cannot be changed in place may be deleted and recreated. That is the case if neither pods nor
 /// data depend on it, or if its manifest allows it.
 #[must_use]

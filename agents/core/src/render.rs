@@ -117,7 +117,7 @@ fn object(
     if let Some(annotations) = body["metadata"]["annotations"].as_object_mut() {
         annotations.remove(names::TAKE_OVER);
     }
-    let is_replica = Role::of(&body) == Some(Role::Both);
+    let replica_label = Role::label(&body);
     let mut yields = ignored(&body);
     if scaled.contains(&(key.kind.kind.clone(), key.name.clone())) {
         yields.push("/spec/replicas".to_owned());
@@ -131,7 +131,7 @@ fn object(
         spec.remove("ttlSecondsAfterFinished");
     }
     if let Some(template) = pods::template_mut(&key.kind, &mut body) {
-        activate(template, is_replica, copy, context);
+        activate(template, replica_label, copy, context);
         // Immutable objects are not recreated when a secret changes, because a Job would run again.
         if !copy.secrets.is_empty() && !pods::is_immutable(&key.kind) {
             template["metadata"]["annotations"][names::SECRETS] = secret::stamps(&copy.secrets).into();
@@ -161,18 +161,18 @@ fn label(body: &mut Value, workload: &str) {
 
 /// Adds the epoch and, at fence level `guard`, the guard to a pod template. Replicas get a label instead of the epoch, because a
 /// new epoch must not restart them.
-fn activate(template: &mut Value, is_replica: bool, copy: &DesiredCopy, context: &Context<'_>) {
+fn activate(template: &mut Value, replica_label: Option<&str>, copy: &DesiredCopy, context: &Context<'_>) {
     if !template["metadata"].is_object() {
         template["metadata"] = Value::Object(serde_json::Map::new());
     }
     if !template["metadata"]["annotations"].is_object() {
         template["metadata"]["annotations"] = Value::Object(serde_json::Map::new());
     }
-    if is_replica {
+    if let Some(label) = replica_label {
         if !template["metadata"]["labels"].is_object() {
             template["metadata"]["labels"] = Value::Object(serde_json::Map::new());
         }
-        template["metadata"]["labels"][names::ROLE] = role::BOTH.into();
+        template["metadata"]["labels"][names::ROLE] = label.into();
     } else {
         template["metadata"]["annotations"][names::EPOCH] = copy.epoch.to_string().into();
     }
@@ -182,7 +182,7 @@ fn activate(template: &mut Value, is_replica: bool, copy: &DesiredCopy, context:
     for list in ["initContainers", "containers"] {
         for container in template["spec"][list].as_array_mut().into_iter().flatten() {
             guard::set_env(container, names::ENV_CLUSTER, context.cluster.name.as_str());
-            if !is_replica {
+            if replica_label.is_none() {
                 guard::set_env(container, names::ENV_EPOCH, &copy.epoch.to_string());
             }
             guard::set_env(container, names::ENV_WORKLOAD, copy.workload.as_str());

@@ -1,7 +1,7 @@
 //! Reads the state of pods and their containers.
 
 use serde_json::Value;
-use verbund_agent_core::role::is_replica;
+use verbund_agent_core::role::{is_replica, is_standby_only};
 use verbund_agent_core::{ObservedPod, names};
 
 /// Converts a pod to the type that the agent's core uses.
@@ -12,6 +12,7 @@ pub fn observed(pod: &Value) -> ObservedPod {
         name: metadata["name"].as_str().unwrap_or_default().to_owned(),
         epoch,
         is_replica: is_replica(pod),
+        is_standby_only: is_standby_only(pod),
         terminating: is_terminating(pod),
         ended: has_ended(pod),
         ready: is_ready(pod),

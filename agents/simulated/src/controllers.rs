@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use serde_json::{Value, json};
-use verbund_agent_core::role::is_replica;
+use verbund_agent_core::role::{is_replica, is_standby_only};
 use verbund_agent_core::{Facts, ObjectKey, names, pods};
 use verbund_model::WorkloadName;
 
@@ -87,7 +87,7 @@ impl World {
             return false;
         }
         let template = pods::template(&maker.kind, live).cloned().unwrap_or(Value::Null);
-        let is_replica = is_replica(&template);
+        let (is_replica, is_standby_only) = (is_replica(&template), is_standby_only(&template));
         if space.namespace.as_deref().is_some_and(|live| !Facts::read(live).admits(is_replica)) {
             let object = format!("{}/{}", maker.kind.kind, maker.name);
             self.note(workload, true, object, "FailedCreate", "Verbund has fenced this namespace");
@@ -105,6 +105,7 @@ impl World {
             revision: revision.to_owned(),
             epoch: annotations[names::EPOCH].as_str().and_then(|epoch| epoch.parse().ok()).unwrap_or(0),
             is_replica,
+            is_standby_only,
             script: script.as_ref().ok().copied().flatten().unwrap_or_default(),
             cpu,
             memory,

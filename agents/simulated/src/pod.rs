@@ -28,6 +28,7 @@ pub(crate) struct Pod {
     pub(crate) epoch: u64,
     /// True if it may run at a standby.
     pub(crate) is_replica: bool,
+    pub(crate) is_standby_only: bool,
     pub(crate) script: Script,
     pub(crate) cpu: u64,
     pub(crate) memory: u64,
@@ -49,6 +50,7 @@ impl Pod {
             name: self.name.clone(),
             epoch: self.epoch,
             is_replica: self.is_replica,
+            is_standby_only: self.is_standby_only,
             terminating: self.terminating,
             ended: self.stage == Stage::Done,
             ready: self.stage == Stage::Ready && !self.terminating,

@@ -372,7 +372,19 @@ fn role_of_an_object_must_be_known_and_possible() {
     };
     judged(samples::PARALLEL, "both").unwrap();
     judged(samples::GUARDED, "active").unwrap();
-    for (mode, role) in [(samples::PARALLEL, "Both"), (samples::PARALLEL, "standby"), (samples::GUARDED, "both")] {
+    judged(samples::EXCLUSIVE, "standby").unwrap();
+    for (mode, role) in [(samples::PARALLEL, "Both"), (samples::GUARDED, "standby"), (samples::GUARDED, "both")] {
         assert_eq!(fields(judged(mode, role)), ["metadata.annotations.verbund.de/role"], "{role}");
+    }
+}
+
+#[test]
+fn claims_and_protected_objects_cannot_have_role_standby() {
+    let metadata = json!({ "name": "files", "annotations": { names::ROLE: "standby" } });
+    let claim = json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": {} });
+    let mut protected = deployment();
+    protected["metadata"]["annotations"] = json!({ names::ROLE: "standby", names::PRUNE: "false" });
+    for body in [claim, protected] {
+        assert_eq!(fields(judge_as(samples::EXCLUSIVE, &[body])), ["metadata.annotations.verbund.de/role"]);
     }
 }

@@ -101,6 +101,12 @@ impl Work<'_> {
                         .wait(format!("waiting until the namespace of an earlier copy is removed{colon}{waits_for}"));
                     return self.report(copy.epoch, progress.phase(observed));
                 }
+                if copy.role == DesiredRole::Active
+                    && let Some(left) = self.remove_standby(copy, observed)
+                {
+                    progress.wait(format!("waiting until the standby's {left} is removed"));
+                    return self.report(copy.epoch, progress.phase(observed));
+                }
                 let is_closed = facts.is_none_or(|facts| facts.fenced);
                 let awaited = context.database.filter(|_| copy.role == DesiredRole::Active).and_then(Database::awaited);
                 if let Some(reason) = awaited.clone().filter(|_| is_closed) {
@@ -136,6 +142,27 @@ impl Work<'_> {
             }
         }
         self.report(copy.epoch, progress.phase(observed));
+    }
+
+    /// Removes the objects and pods that exist only at a standby. Returns one that is left. They must have ended before the copy
+    /// starts, because they may write to its volumes.
+    fn remove_standby(&mut self, copy: &DesiredCopy, observed: &ObservedCopy) -> Option<String> {
+        let workload = self.workload.clone();
+        let own = OwnObjects::of(workload.as_str(), observed);
+        let mut objects = own.in_order_of_removal(|key| own.get(key).is_some_and(is_standby_only));
+        if let Some(left) = objects.first().map(ObjectKey::to_string) {
+            objects.retain(|key| !own.get(key).is_some_and(is_protected));
+            if !objects.is_empty() {
+                self.push(Act::Prune { objects }, Why::Changed);
+            }
+            return Some(left);
+        }
+        let running = || observed.pods.iter().filter(|pod| pod.is_standby_only && !pod.ended && pod.confirmed);
+        let pods: BTreeSet<String> = running().filter(|pod| !pod.terminating).map(|pod| pod.name.clone()).collect();
+        if !pods.is_empty() {
+            self.push(Act::StopPods { pods, grace: copy.stop_budget }, Why::Changed);
+        }
+        running().next().map(|pod| format!("pod {}", pod.name))
     }
 
     /// Replaces pods that could not start without the lease, now that it is held. The kubelet would restart their containers only
@@ -302,8 +329,7 @@ impl Work<'_> {
             }
             // Controllers back off when their pods are rejected. So objects that create pods are created only once pods may
             // start. Existing ones are updated before.
-            let needed =
-                if Role::of(&one.object.body) == Some(Role::Both) { Admitted::Replicas } else { Admitted::All };
+            let needed = if Role::label(&one.object.body).is_some() { Admitted::Replicas } else { Admitted::All };
             if open < needed && !pods::is_inert(&key.kind) && own.get(key).is_none() {
                 progress.wait(format!("{key}: not created yet"));
                 continue;
@@ -326,7 +352,9 @@ impl Work<'_> {
             |key: &ObjectKey| sealed(key) || desired.iter().any(|one| one.object.key.identity() == key.identity());
         // A standby must not lose data that an earlier copy left.
         let runs = copy.role == DesiredRole::Active;
-        let leaves = |key: &ObjectKey| !keeps(key) && (runs || !pods::may_hold_data(&key.kind));
+        let leaves = |key: &ObjectKey| {
+            !keeps(key) && (runs || !pods::may_hold_data(&key.kind) || own.get(key).is_some_and(is_standby_only))
+        };
         let objects = own.in_order_of_removal(|key| leaves(key) && !own.get(key).is_some_and(is_protected));
         if !objects.is_empty() {
             self.push(Act::Prune { objects }, Why::LeftManifest);
@@ -398,10 +426,12 @@ pub(super) fn differs(object: &Object, there: Option<&ObservedObject>) -> Option
     }
 }
 
-/// Returns true if an object must stay when it leaves the manifests. Verbund and Helm have an annotation for that.
 fn is_protected(there: &ObservedObject) -> bool {
-    let annotations = &there.live["metadata"]["annotations"];
-    annotations[names::PRUNE] == "false" || annotations["helm.sh/resource-policy"] == "keep"
+    pods::is_protected(&there.live)
+}
+
+fn is_standby_only(there: &ObservedObject) -> bool {
+    Role::of(&there.live) == Some(Role::Standby)
 }
 
 /// Returns the owner of an object that the agent may not change, or `None` if the agent may change it.

@@ -115,3 +115,61 @@ fn replica_that_loses_its_role_stops_at_the_standby() {
     (0..4).for_each(|_| drop(round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Standby, 0, &both), LOST)));
     assert_eq!(pods(&toy), ["cache-0", "cache-1"]);
 }
+
+/// Returns a copy with an application, and with a receiver of this kind that exists only at the standby.
+fn with_receiver(kind: &str, role: DesiredRole, epoch: u64) -> DesiredCopy {
+    let mut receiver = replica(kind, "receiver");
+    receiver["metadata"]["annotations"][names::ROLE] = "standby".into();
+    copy(EXCLUSIVE, role, epoch, &[deployment(), receiver])
+}
+
+fn has_receiver(toy: &Toy) -> bool {
+    toy.objects.keys().any(|key| key.name == "receiver")
+}
+
+#[test]
+fn role_standby_runs_only_at_the_standby() {
+    let mut toy = Toy::default();
+    let ready = settle(&mut toy, &with_receiver("Deployment", DesiredRole::Active, 1), HELD);
+    assert_eq!((phase(&ready), pods(&toy)), (Some(CopyPhase::Ready), vec!["web-0", "web-1"]));
+    let ready = settle(&mut toy, &with_receiver("Deployment", DesiredRole::Standby, 1), LOST);
+    assert_eq!((phase(&ready), pods(&toy)), (Some(CopyPhase::Ready), vec!["receiver-0", "receiver-1"]));
+}
+
+#[test]
+fn activation_waits_until_pods_of_the_standby_have_ended() {
+    let mut toy = Toy::default();
+    settle(&mut toy, &with_receiver("Deployment", DesiredRole::Standby, 0), LOST);
+    let active = with_receiver("Deployment", DesiredRole::Active, 2);
+    assert_eq!(acts(&reconcile_once(&mut toy, &active)), ["prune", "report"]);
+    assert!(!has_receiver(&toy));
+    toy.pods.values_mut().for_each(|pod| pod.terminating = true);
+    let actions = reconcile_once(&mut toy, &active);
+    assert_eq!(acts(&actions), ["report"]);
+    let told = phase(&actions);
+    assert!(matches!(&told, Some(CopyPhase::Starting { reason }) if reason.contains("pod receiver-0")), "{told:?}");
+    toy.settle();
+    assert_eq!(phase(&settle(&mut toy, &active, HELD)), Some(CopyPhase::Ready));
+    assert_eq!(pods(&toy), ["web-0", "web-1"]);
+}
+
+/// The simulated cluster has no garbage collector, so pods outlive their Deployment.
+#[test]
+fn activation_stops_orphaned_pods_of_the_standby() {
+    let mut toy = Toy::default();
+    settle(&mut toy, &with_receiver("Deployment", DesiredRole::Standby, 0), LOST);
+    settle(&mut toy, &with_receiver("Deployment", DesiredRole::Active, 2), HELD);
+    assert_eq!(pods(&toy), ["web-0", "web-1"]);
+}
+
+#[test]
+fn role_standby_is_removed_even_if_its_kind_may_hold_data() {
+    let without = copy(EXCLUSIVE, DesiredRole::Standby, 0, &[deployment()]);
+    for (next, given) in [(with_receiver("StatefulSet", DesiredRole::Active, 2), HELD), (without, LOST)] {
+        let mut toy = Toy::default();
+        (0..4).for_each(|_| drop(round(&mut toy, &with_receiver("StatefulSet", DesiredRole::Standby, 0), LOST)));
+        assert!(has_receiver(&toy));
+        settle(&mut toy, &next, given);
+        assert!(!has_receiver(&toy), "{:?}", next.role);
+    }
+}

@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::*;
-use crate::role::is_replica;
+use crate::role::{is_replica, is_standby_only};
 
 /// A simulated cluster with one namespace. It stores applied objects, and runs the pods of Deployments and databases while the quota and the
 /// admission policy allow it.
@@ -111,6 +111,7 @@ impl Toy {
             name: name.clone(),
             epoch: epoch.map_or(0, |epoch| epoch.parse().unwrap()),
             is_replica: is_replica(template),
+            is_standby_only: is_standby_only(template),
             terminating: false,
             ended: false,
             ready: true,
