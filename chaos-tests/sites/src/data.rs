@@ -8,6 +8,7 @@ mod faults;
 mod history;
 mod refusals;
 mod report;
+mod resolver;
 mod trial;
 mod workload;
 

@@ -72,7 +72,9 @@ impl Federation {
         let testbed = Testbed::new(directory).await?;
         let names = plan.members.iter().filter(|member| member.1 == Where::Site).map(|member| member.0);
         let sites = testbed.sites(&names.collect::<Vec<_>>()).await?;
-        let (mut clusters, mut settings) = (Vec::new(), Settings::default());
+        // Each member has a network of its own, so all can use the same port.
+        let mut settings = Settings { extra: "listen.names: ['0.0.0.0:53']".to_owned(), ..Settings::default() };
+        let mut clusters = Vec::new();
         for (name, _) in &plan.members {
             let site = sites.iter().find(|site| site.name() == *name).cloned();
             let space = match &site {

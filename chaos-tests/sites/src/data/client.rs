@@ -13,6 +13,7 @@ use tokio::time::{MissedTickBehavior, interval, timeout};
 use verbund_kit::until_async;
 
 use super::history::Acknowledged;
+use super::resolver::{Resolver, resolve};
 
 /// Pause between two rows for the same site.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -26,23 +27,29 @@ struct Seen {
     rows: Vec<Acknowledged>,
     /// The last error, by member.
     errors: BTreeMap<usize, String>,
+    /// The member to which the name led last.
+    named: Option<usize>,
+    /// The last error of the resolver.
+    name_error: String,
 }
 
-/// Sends a new row to each site ten times a second, each on a new connection. It does not wait for earlier answers. Stops on drop.
+/// Sends a new row ten times a second to the workload's name, and to each other site. Each row has its own connection, and does
+/// not wait for earlier answers. Stops on drop.
 #[derive(Debug)]
 pub struct Client {
     start: Instant,
     seen: Arc<Mutex<Seen>>,
     _task: JoinSet<()>,
+    _resolver: Resolver,
 }
 
 impl Client {
     /// Starts writing to the application at these members.
-    pub(super) fn start(sites: Vec<(usize, SocketAddr)>) -> Self {
+    pub(super) fn start(sites: Vec<(usize, SocketAddr)>, resolver: Resolver) -> Self {
         let (start, seen) = (Instant::now(), Arc::<Mutex<Seen>>::default());
         let mut task = JoinSet::new();
-        task.spawn(write_rows(sites, start, seen.clone()));
-        Self { start, seen, _task: task }
+        task.spawn(Writer { sites: sites.into(), resolver: resolver.address, start, seen: seen.clone() }.run());
+        Self { start, seen, _task: task, _resolver: resolver }
     }
 
     /// Returns the time since the start of the client.
@@ -57,36 +64,67 @@ impl Client {
         lock(&self.seen).rows.clone()
     }
 
-    /// Waits until `member` acknowledges a row that was sent after `since`, and returns the first one. Fails after `bound`.
-    pub async fn first_row(&self, member: usize, since: Duration, bound: Duration) -> Result<Acknowledged> {
+    /// Waits until the client gets a row acknowledged that it sent after `since` and that is `wanted`. Returns the first one. Fails
+    /// after `bound`, with the last errors.
+    pub async fn first_row(
+        &self,
+        wanted: impl Fn(&Acknowledged) -> bool,
+        since: Duration,
+        bound: Duration,
+    ) -> Result<Acknowledged> {
         let look = || async {
             let seen = lock(&self.seen);
             let later = seen.rows.iter().rev().take_while(|row| row.answered > since);
-            let first = later.filter(|row| row.member == member && row.sent > since).last().copied();
-            first.with_context(|| seen.errors.get(&member).cloned().unwrap_or_default())
+            let first = later.filter(|row| wanted(row) && row.sent > since).last().copied();
+            first.with_context(|| format!("last errors: {:?}; of the resolver: {}", seen.errors, seen.name_error))
         };
         Ok(until_async("an acknowledged row", bound, look).await?.0)
     }
 }
 
-async fn write_rows(sites: Vec<(usize, SocketAddr)>, start: Instant, seen: Arc<Mutex<Seen>>) {
-    let (mut ticks, mut requests, mut number) = (interval(PAUSE), JoinSet::new(), 0);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
-    loop {
-        ticks.tick().await;
-        while requests.try_join_next().is_some() {}
-        for &(member, address) in &sites {
+/// The state that all requests share.
+#[derive(Clone)]
+struct Writer {
+    sites: Arc<[(usize, SocketAddr)]>,
+    resolver: SocketAddr,
+    start: Instant,
+    seen: Arc<Mutex<Seen>>,
+}
+
+impl Writer {
+    async fn run(self) {
+        let (mut ticks, mut requests, mut number) = (interval(PAUSE), JoinSet::new(), 0);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+        loop {
+            ticks.tick().await;
+            while requests.try_join_next().is_some() {}
             number += 1;
-            let seen = seen.clone();
-            requests.spawn(async move {
-                let sent = start.elapsed();
-                let written = write_row(address, number).await;
-                let mut seen = lock(&seen);
-                match written {
-                    Ok(()) => seen.rows.push(Acknowledged { number, member, sent, answered: start.elapsed() }),
-                    Err(error) => drop(seen.errors.insert(member, format!("{address}: {error:#}"))),
-                }
-            });
+            requests.spawn(self.clone().write_by_name(number));
+            let named = lock(&self.seen).named;
+            for &site in self.sites.iter().filter(|(member, _)| Some(*member) != named) {
+                number += 1;
+                requests.spawn(self.clone().write(site, number, false));
+            }
+        }
+    }
+
+    async fn write_by_name(self, number: u64) {
+        let find = |address| self.sites.iter().find(|(_, site)| site.ip() == address).context("not a site's address");
+        let found = resolve(self.resolver).await.and_then(|address| find(address).copied());
+        lock(&self.seen).named = found.as_ref().ok().map(|(member, _)| *member);
+        match found {
+            Ok(site) => self.write(site, number, true).await,
+            Err(error) => lock(&self.seen).name_error = format!("{error:#}"),
+        }
+    }
+
+    async fn write(self, (member, address): (usize, SocketAddr), number: u64, by_name: bool) {
+        let sent = self.start.elapsed();
+        let written = write_row(address, number).await;
+        let mut seen = lock(&self.seen);
+        match written {
+            Ok(()) => seen.rows.push(Acknowledged { number, member, by_name, sent, answered: self.start.elapsed() }),
+            Err(error) => drop(seen.errors.insert(member, format!("{address}: {error:#}"))),
         }
     }
 }

@@ -209,7 +209,7 @@ pub(super) async fn without_rule_4(trial: &mut Trial, roles: Roles) -> Result<Ou
 
 /// Fails unless both checks find the rows that the old site acknowledged after its loss.
 async fn finds_missing_rows(trial: &mut Trial, roles: Roles, lost: Duration) -> Result<Outcome> {
-    let late = trial.client.first_row(roles.active, lost, ANSWER_TIMEOUT).await;
+    let late = trial.client.first_row(|row| row.member == roles.active, lost, ANSWER_TIMEOUT).await;
     late.context("the control did not make the old site acknowledge a row")?;
     let mended = Instant::now();
     Loss::AgentKilledThenCut.mend(&mut trial.federation, roles.active).await?;

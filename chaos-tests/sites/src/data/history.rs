@@ -9,6 +9,8 @@ pub struct Acknowledged {
     pub number: u64,
     /// The member whose site answered.
     pub member: usize,
+    /// True if the client found that site by the workload's name, as a user does.
+    pub by_name: bool,
     pub sent: Duration,
     pub answered: Duration,
 }
@@ -23,9 +25,9 @@ pub(super) fn accepted_after(rows: &[Acknowledged], member: usize, since: Durati
     rows.iter().filter(|row| row.member == member && row.sent > since).copied().collect()
 }
 
-/// Returns the longest time without an answer between `from` and `until`. A gap that began before `from` counts in full.
+/// Returns a user's longest time without an answer between `from` and `until`. A gap that began before `from` counts in full.
 pub(super) fn longest_gap(rows: &[Acknowledged], from: Duration, until: Duration) -> Duration {
-    let answers = || rows.iter().map(|row| row.answered);
+    let answers = || rows.iter().filter(|row| row.by_name).map(|row| row.answered);
     let before = answers().filter(|answered| *answered <= from).max().unwrap_or(from);
     let mut times: Vec<_> = answers().filter(|answered| *answered > from && *answered < until).collect();
     times.extend([before, until]);
@@ -38,7 +40,8 @@ mod tests {
     use super::*;
 
     const fn row(number: u64, member: usize, sent: u64, answered: u64) -> Acknowledged {
-        Acknowledged { number, member, sent: Duration::from_secs(sent), answered: Duration::from_secs(answered) }
+        let (sent, answered) = (Duration::from_secs(sent), Duration::from_secs(answered));
+        Acknowledged { number, member, by_name: true, sent, answered }
     }
 
     const ROWS: [Acknowledged; 4] = [row(1, 0, 0, 1), row(2, 0, 2, 3), row(4, 1, 10, 10), row(3, 0, 4, 11)];
@@ -56,6 +59,12 @@ mod tests {
     #[test]
     fn gap_begins_at_the_last_answer() {
         assert_eq!(longest_gap(&ROWS, Duration::from_secs(5), Duration::from_secs(12)), Duration::from_secs(7));
+    }
+
+    #[test]
+    fn gap_lasts_until_the_name_leads_to_the_site() {
+        let rows = [ROWS[1], Acknowledged { by_name: false, ..row(5, 1, 6, 6) }, ROWS[2]];
+        assert_eq!(longest_gap(&rows, Duration::from_secs(5), Duration::from_secs(12)), Duration::from_secs(7));
     }
 
     #[test]

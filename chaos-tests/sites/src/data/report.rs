@@ -26,7 +26,7 @@ fn gaps(case: Case, outcomes: &[Outcome]) -> [Row; 2] {
     let fault = case.loss().map_or_else(|| case.to_string(), |loss| loss.to_string());
     [("p50", middle, MEDIAN_GOAL), ("max", most, LONGEST_GOAL)].map(|(what, value, goal)| {
         let name = format!("from the last answer to the next one, for a user with PostgreSQL: {what}");
-        let load = format!("10 writes a second, real clusters, {fault}");
+        let load = format!("10 writes a second through unbound, real clusters, {fault}");
         Row::new(&name, &load, "s", (value, None), case.has_goal().then_some(Goal::Below(goal)))
     })
 }

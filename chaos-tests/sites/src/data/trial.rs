@@ -16,6 +16,7 @@ use verbund_testbed::{Component, postgres_image};
 use super::client::Client;
 use super::database::Database;
 use super::history::{self, Acknowledged};
+use super::resolver::Resolver;
 use super::workload::{self, NAME, PORT};
 use crate::Federation;
 
@@ -71,7 +72,7 @@ pub struct Trial {
 }
 
 impl Trial {
-    /// Activates all log formats, and gives the clusters Services and volumes. They have no operator yet.
+    /// Activates all log formats, delegates a zone, and gives the clusters Services and volumes. They have no operator yet.
     pub async fn prepare(federation: Federation) -> Result<Self> {
         let witness = federation.without_cluster().context("the test needs a third site, which only votes")?;
         let site = &federation.kit.sites[witness];
@@ -99,7 +100,7 @@ impl Trial {
         }))
         .await?;
         let addresses = sites.iter().map(|(member, site)| (*member, SocketAddr::from((site.address(), PORT))));
-        let client = Client::start(addresses.collect());
+        let client = Client::start(addresses.collect(), Resolver::start(&federation).await?);
         let trial = Self { federation, client, given_up: BTreeSet::new(), moved: None, deployed: false };
         trial.measured("testbed").await?;
         Ok(trial)
@@ -224,9 +225,10 @@ impl Trial {
         Ok(roles)
     }
 
-    /// Waits until `member` acknowledges a row that is sent from now on.
+    /// Waits until the workload's name leads to `member`, which acknowledges a row that is sent from now on.
     pub(super) async fn answers(&self, member: usize) -> Result<Acknowledged> {
-        let first = self.client.first_row(member, self.client.now(), ANSWER_TIMEOUT).await;
+        let wanted = |row: &Acknowledged| row.member == member && row.by_name;
+        let first = self.client.first_row(wanted, self.client.now(), ANSWER_TIMEOUT).await;
         first.with_context(|| format!("{} does not answer", self.federation.name(member)))
     }
 

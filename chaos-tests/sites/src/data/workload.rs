@@ -3,6 +3,8 @@
 use serde_json::{Value, json};
 use verbund_testbed::WEB_IMAGE;
 
+use super::resolver::HOST;
+
 /// Name of the workload and of its namespace.
 pub const NAME: &str = "fach";
 /// Port at which each site's node forwards to the application. Kubernetes does not choose ports this low by itself.
@@ -23,7 +25,7 @@ pub(super) fn document(organisation: &str, image: &str, instances: u32) -> Value
             },
             "mode": { "exclusive": { "fence": "data" } }, "standby": { "distance": "georedundant" },
             "stopBudget": 2_000, "rpo": 0, "rto": 10, "failover": "automatic",
-            "data": { "postgres": "db" },
+            "data": { "postgres": "db" }, "names": [{ "host": HOST }],
             "manifests": [database(image, instances), web(), service()],
         },
     })
