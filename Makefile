@@ -5,7 +5,7 @@ ifeq ($(shell uname -m),aarch64)
 export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
-.PHONY: help prerequisites build release dist demo test check soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-fencing test-restarts test-update test-charts test-clients test-tools screenshots
+.PHONY: help prerequisites build release dist demo test check soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-files test-fencing test-restarts test-update test-charts test-clients test-tools screenshots
 
 help:
 	@echo "make demo           run three sites on this machine, until Ctrl-C"
@@ -28,6 +28,7 @@ help:
 	@echo "make testbed-down   stop them"
 	@echo "make demo-kubernetes  run the demo on real Kubernetes clusters (root), until Ctrl-C"
 	@echo "make test-data      test RUNS=10 times that a workload with PostgreSQL survives the loss of its site with all rows (root)"
+	@echo "make test-files     test the manual's recipe for files with a failover and the way back (root)"
 	@echo "make test-fencing   test RUNS=10 times that an exclusive workload never runs twice despite faults (root)"
 	@echo "make test-restarts  test TIMES=10 times that restarts of daemons, agents and API servers do not affect workloads (root)"
 	@echo "make test-update    update a federation of the first release site by site, with RATE=200 writes per second"
@@ -102,6 +103,10 @@ demo-kubernetes: prerequisites kubernetes postgres
 test-data: prerequisites kubernetes postgres
 	$(together) --bin verbund --bin verbund-test-data --bin verbund-testbed
 	$(CARGO_TARGET_DIR)/debug/verbund-test-data --runs $(or $(RUNS),10) $(if $(ONLY),--only $(ONLY))
+
+test-files: prerequisites kubernetes postgres
+	$(together) --bin verbund --bin verbund-test-files --bin verbund-testbed
+	programs=$$(.ci/files) && $(CARGO_TARGET_DIR)/debug/verbund-test-files "$$programs"
 
 test-fencing: prerequisites kubernetes
 	$(together) --bin verbund --bin verbund-test-fencing
