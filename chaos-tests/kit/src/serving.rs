@@ -9,10 +9,12 @@ use verbund_model::instant::rfc3339;
 use crate::author::now;
 use crate::cluster::Cluster;
 
-/// Written by an agent when a workload starts to serve in its simulated cluster.
-const SERVES: &str = "workload serves in the simulated cluster";
+/// Written by an agent when a workload starts to serve in its simulated cluster. Earlier releases wrote only these words.
+const SERVES: &str = "serves in the simulated cluster";
 /// Written when it no longer serves.
 const ENDED: &str = "workload stopped serving in the simulated cluster";
+/// The same in earlier releases, whose agents run during the test of an update.
+const ENDED_EARLIER: &str = "serves no more in the simulated cluster";
 /// Written by the kit when it kills an agent, which also ends its simulated cluster.
 const KILLED: &str = "killed, and the simulated cluster with it";
 
@@ -47,7 +49,7 @@ impl Serving {
             let Some((time, said)) = line.split_once(' ') else { continue };
             if said.contains(KILLED) {
                 self.0.values_mut().flatten().filter(|span| span.cluster == cluster).for_each(|span| end(span, time));
-            } else if said.contains(ENDED) {
+            } else if said.contains(ENDED) || said.contains(ENDED_EARLIER) {
                 let spans = self.0.entry(field(said, "workload")?.to_owned()).or_default();
                 spans.iter_mut().filter(|span| span.cluster == cluster).for_each(|span| end(span, time));
             } else if said.contains(SERVES) {

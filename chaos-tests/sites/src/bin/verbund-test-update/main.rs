@@ -16,7 +16,7 @@ use verbund_kit::{
     Author, Cluster, Federation, Operator, Placements, Serving, Settings, UserCli, Workload, bench, cli, until_async,
 };
 use verbund_model::Hash;
-use verbund_model::resource::{FenceLevel, Mode};
+use verbund_model::resource::{FenceLevel, Mode, ServedName};
 use verbund_sites::or_interrupted;
 
 /// Number of sites, each with a voter and a simulated cluster.
@@ -33,7 +33,7 @@ const BOUND: Duration = Duration::from_secs(120);
 #[derive(Parser)]
 #[command(name = "verbund-test-update")]
 struct Options {
-    /// The first release's binary, as .ci/first-release builds it.
+    /// The binary of an earlier release. .ci/first-release builds that of the first one.
     #[arg(long)]
     from: PathBuf,
     /// Load in writes per second, each with its own signature.
@@ -69,6 +69,9 @@ async fn act(options: &Options) -> Result<()> {
     let old = federation.cli.clone();
     federation.cli = old.clone().with_binary(cli::binary()?);
     for site in 0..SITES {
+        if site == SITES - 1 {
+            refuses_new_format(&federation, &operator, site).await?;
+        }
         traffic.acknowledge(options.between).await?;
         update(&mut federation, site).await?;
         if site == 0 {
@@ -107,6 +110,18 @@ async fn deploy(federation: &Federation, operator: &Operator) -> Result<Vec<Stri
         names.extend(both.map(|workload| workload.name.to_string()));
     }
     Ok(names)
+}
+
+/// Checks that the newest log format stays off while the daemon of `old` does not know it, and that a workload cannot use it.
+async fn refuses_new_format(federation: &Federation, operator: &Operator, old: usize) -> Result<()> {
+    let (said, name) = (federation.switch_all_on().err(), &federation.sites[old].name);
+    let said = format!("{:#}", said.context("a format was switched on although a node does not know it")?);
+    ensure!(said.contains("cannot be switched on yet") && said.contains(&format!("({name})")), "{said}");
+    let mut named = Workload::new("named", Mode::Parallel { copies: 1 })?;
+    named.spec.names.push(ServedName { host: "named.dvc.example".parse()?, ttl: 2 });
+    let refused = operator.apply(federation, 0, &[named]).await.err().context("a workload got a DNS name")?;
+    println!("while {name} is not updated, newer formats stay off, and a DNS name is refused: {refused:#}");
+    Ok(())
 }
 
 fn set_timings(federation: &Federation, timings: &[&str]) -> Result<()> {
