@@ -88,26 +88,74 @@
     }
   };
 
+  // Makes a table a tab stop only if it scrolls.
+  const markScrolling = () => {
+    for (const box of document.querySelectorAll(".wide")) {
+      const scrolls = box.scrollWidth > box.clientWidth;
+      for (const [name, value] of [["tabindex", "0"], ["role", "region"], ["aria-label", box.dataset.name]]) {
+        if (scrolls) box.setAttribute(name, value);
+        else box.removeAttribute(name);
+      }
+    }
+  };
+  new ResizeObserver(markScrolling).observe(document.body);
+
+  const narrow = matchMedia("(max-width: 36rem)");
+  const foldMenu = () => document.querySelector(".menu")?.toggleAttribute("open", !narrow.matches);
+  narrow.addEventListener("change", foldMenu);
+  foldMenu();
+  document.addEventListener("keydown", (event) => {
+    const search = document.getElementById("frame-search");
+    if (event.key !== "/" || !search || event.target !== document.body) return;
+    event.preventDefault();
+    search.closest("details").open = true;
+    search.focus();
+  });
+
+  const showEnded = (ended) => {
+    document.body.classList.toggle("ended", ended);
+    document.getElementById("frame-ended").hidden = !ended;
+  };
+
+  // Of a still page, only the messages are updated, for example because the answer to a form cannot be requested again.
+  const { still, polls } = document.querySelector("main").dataset;
+  const isStill = still !== undefined;
+  const show = (page) => {
+    for (const part of document.querySelectorAll(isStill ? "#frame-messages, #frame-source" : "[data-live]")) {
+      const fresh = page.getElementById(part.id);
+      if (fresh && !busy(part)) updateKeepingFocus(part, fresh);
+    }
+    if (isStill) return;
+    if (polls !== undefined) document.querySelector("pre:not(:focus)")?.scrollTo({ top: 1e9 });
+    document.title = page.title;
+    arrange(page);
+    markScrolling();
+  };
+
   let running = false;
   let again = false;
+  // Browsers abort requests when the user leaves the page. That does not mean that the server has stopped.
+  let leaving = false;
+  addEventListener("beforeunload", () => {
+    leaving = true;
+    setTimeout(() => { leaving = false; }, 2000);
+  });
   const refresh = async () => {
     if (running) { again = true; return; }
     running = true;
     try {
-      const answer = await fetch(location.href, { cache: "no-store", redirect: "error" });
+      const answer = await fetch(isStill ? "/messages" : location.href, { cache: "no-store", redirect: "error" });
       // The page of a deleted resource has status 404, but is shown like any other.
       if (answer.ok || answer.status === 404) {
         const page = new DOMParser().parseFromString(await answer.text(), "text/html");
-        document.title = page.title;
-        for (const part of document.querySelectorAll("[data-live]")) {
-          const fresh = page.getElementById(part.id);
-          if (!fresh || busy(part)) continue;
-          updateKeepingFocus(part, fresh);
-        }
-        arrange(page);
+        if (page.documentElement.lang === document.documentElement.lang) show(page);
+        // The language was changed in another tab.
+        else if (!busy(document.body)) location.reload();
       }
+      // A new `verbund ui` on the same port has another name.
+      showEnded(answer.status === 421);
     } catch {
-      // `verbund ui` has stopped or is busy. The next change triggers another attempt.
+      if (!leaving) showEnded(true);
     }
     running = false;
     if (again) { again = false; refresh(); }
@@ -143,16 +191,11 @@
     if (document.hidden) { changes?.close(); changes = null; return; }
     if (changes) return;
     changes = new EventSource("/changes");
-    changes.onmessage = refresh;
+    if (polls === undefined) changes.onmessage = refresh;
     changes.onopen = refresh;
-    changes.onerror = () => {
-      const source = document.getElementById("frame-source");
-      if (source) source.className = "stale";
-    };
+    changes.onerror = refresh;
   };
-  // Some pages are not updated, for example because the answer to a form cannot be requested again.
-  if (document.querySelector("main")?.dataset.still === undefined) {
-    document.addEventListener("visibilitychange", listen);
-    listen();
-  }
+  document.addEventListener("visibilitychange", listen);
+  listen();
+  if (polls !== undefined) setInterval(() => { if (!document.hidden) refresh(); }, 2000);
 })();

@@ -13,22 +13,35 @@ use verbund_texts::{Lang, t};
 use verbund_view::report::{html, whom};
 
 use crate::WebUi;
+use crate::html::Tone;
 use crate::pages::{
-    Done, clusters, coordinators, decisions, documents, drills, exclusion, people, proofs, record, secrets, signing,
-    tasks, workloads,
+    Done, clusters, coordinators, decisions, documents, drain, drills, exclusion, hand_over, logs, moves, new_workload,
+    people, proofs, record, secrets, signing, tasks, todo,
 };
-use crate::parts::{reviews, suspensions};
+use crate::parts::{exceptions, reviews, suspensions};
 use crate::server::input::Input;
 
 /// Handles the form that was submitted to `path`. If this fails, nothing was changed, or the error reports an unknown outcome.
 pub async fn act(ui: &WebUi, path: &str, form: &Input) -> Result<Done, Failure> {
     let segments: Vec<&str> = path.split('/').skip(1).collect();
+    let to_do = |()| Done::Redirect("/todo".to_owned());
     match segments.as_slice() {
         ["language"] => {
-            ui.lang.set(Lang::from_locale(form.get("language")));
+            ui.chosen.set(Some(Lang::from_locale(form.get("language"))));
+            ui.live.changed();
             Ok(Done::Redirect(local_path(form.get("back"))))
         }
         ["workloads", name, "move"] => relocate(ui, &name.parse()?, form).await,
+        ["workloads", name, "output"] => logs::file(ui, &name.parse()?, form).await,
+        ["workloads", name, "delete"] => {
+            form.sure()?;
+            ui.write(t!("about-delete", what = *name), Command::DeleteWorkload { name: name.parse()? }).await?;
+            Ok(Done::Redirect("/workloads".to_owned()))
+        }
+        ["new"] => Ok(Done::Page(new_workload::look(ui, form).await)),
+        ["todo", "reviews"] => todo::review(ui, form).await.map(to_do),
+        ["todo", "hand-over"] => hand_over::propose(ui, form).await.map(to_do),
+        ["todo", "hand-over", "approve"] => hand_over::approve(ui, form).await.map(to_do),
         ["workloads", name, "drill", "report"] => {
             let (name, content) = drills::report(ui, name)?;
             Ok(Done::File { name, content })
@@ -44,20 +57,20 @@ pub async fn act(ui: &WebUi, path: &str, form: &Input) -> Result<Done, Failure> 
             let (workload, cluster): (WorkloadName, ClusterName) = (name.parse()?, form.get("cluster").parse()?);
             let about = t!("about-fence", workload = workload.to_string(), cluster = cluster.to_string());
             let epoch = form.get("epoch").parse()?;
-            ui.client.write(about, Command::ConfirmFence { workload, cluster, epoch }).await?;
+            ui.write(about, Command::ConfirmFence { workload, cluster, epoch }).await?;
             ui.live.hurry();
             Ok(Done::Redirect(format!("/workloads/{name}")))
         }
         ["changes", name, "close"] => {
             let about = t!("about-close-change", name = *name);
             let review = form.get("review").to_owned();
-            ui.client.write(about, Command::CloseChange { name: name.parse()?, review }).await?;
+            ui.write(about, Command::CloseChange { name: name.parse()?, review }).await?;
             Ok(Done::Redirect(format!("/changes/{name}")))
         }
         ["coordinators", "upgrade"] => {
             let format = form.get("format").parse()?;
             let action = Action::SwitchOn { format };
-            ui.client.write(t!("about-upgrade", format = format), Command::Propose { action }).await?;
+            ui.write(t!("about-upgrade", format = format), Command::Propose { action }).await?;
             Ok(Done::Redirect("/".to_owned()))
         }
         ["coordinators", "name"] => {
@@ -76,7 +89,7 @@ pub async fn act(ui: &WebUi, path: &str, form: &Input) -> Result<Done, Failure> 
         ["suspensions"] => suspensions::begin(ui, form).await.map(Done::Redirect),
         ["suspensions", "end"] => suspensions::end(ui, form).await.map(Done::Redirect),
         ["coordinators", "prove"] => {
-            ui.client.write(t!("about-prove"), Command::ProveCoordinator {}).await?;
+            ui.write(t!("about-prove"), Command::ProveCoordinator {}).await?;
             Ok(Done::Redirect("/coordinators".to_owned()))
         }
         ["admissions", hash, verb @ ("approve" | "refuse")] => {
@@ -91,16 +104,16 @@ pub async fn act(ui: &WebUi, path: &str, form: &Input) -> Result<Done, Failure> 
             }
             let about = t!("about-approve", hash = proposal.hash.short());
             let agreement = proposal::agreement(&ui.client, &proposal).await?;
-            ui.client.write(about, agreement).await?;
+            ui.write(about, agreement).await?;
             Ok(Done::Redirect(format!("/proposals/{hash}")))
         }
         ["proposals", hash, "withdraw"] => signing::withdraw(ui, hash.parse()?).await.map(Done::Page),
         ["exceptions", name, "approve"] => {
             let about = t!("about-approve-exception", name = *name);
-            ui.client.write(about, Command::ApproveException { name: name.parse()? }).await?;
+            ui.write(about, Command::ApproveException { name: name.parse()? }).await?;
             Ok(Done::Redirect(format!("/exceptions/{name}")))
         }
-        ["exceptions", name, "end"] => reviews::end(ui, name, form).await.map(Done::Redirect),
+        ["exceptions", name, "end"] => exceptions::end(ui, name, form).await.map(Done::Redirect),
         ["evidence", name, "review"] => reviews::review(ui, name, form).await.map(Done::Redirect),
         ["sites", site, "add-cluster"] => clusters::add(ui, site, form).await.map(Done::Page),
         ["sites", site, "maintenance"] => {
@@ -108,13 +121,21 @@ pub async fn act(ui: &WebUi, path: &str, form: &Input) -> Result<Done, Failure> 
             Ok(Done::Redirect(format!("/sites/{site}")))
         }
         ["clusters", name, "maintenance"] => {
-            clusters::cordon(ui, vec![name.parse()?], form.has("on")).await?;
+            drain::switch_maintenance(ui, name.parse()?, form).await?;
             Ok(Done::Redirect(format!("/clusters/{name}")))
+        }
+        ["clusters", name, "drain"] => {
+            drain::start(ui, &name.parse()?, form).await?;
+            Ok(Done::Redirect(format!("/clusters/{name}#maintenance")))
+        }
+        ["clusters", name, "drain", "stop"] => {
+            ui.drains.of(&name.parse()?).ok_or_else(gone)?.stop.notify_one();
+            Ok(Done::Redirect(format!("/clusters/{name}#maintenance")))
         }
         ["clusters", name, "remove"] => {
             form.sure()?;
             let about = t!("about-remove-cluster", cluster = *name);
-            ui.client.write(about, Command::RemoveCluster { name: name.parse()? }).await?;
+            ui.write(about, Command::RemoveCluster { name: name.parse()? }).await?;
             Ok(Done::Redirect("/sites".to_owned()))
         }
         ["people", organisation, "invite"] => people::invite(ui, organisation, form).await.map(Done::Page),
@@ -125,7 +146,7 @@ pub async fn act(ui: &WebUi, path: &str, form: &Input) -> Result<Done, Failure> 
         ["evidence", name, "withdraw"] => proofs::withdraw(ui, name, form).await.map(Done::Redirect),
         ["evidence", name, "compare"] => proofs::compare(ui, name, form).map(Done::Page),
         ["exceptions"] => proofs::ask(ui, form).await.map(Done::Redirect),
-        ["apply", "look"] => documents::look(ui, form).await.map(Done::Page),
+        ["apply", "look"] => Ok(Done::Page(documents::look(ui, form).await)),
         ["apply", "do"] => documents::apply(ui, form).await.map(Done::Page),
         ["record", "sheet"] => {
             Ok(Done::File { name: "verbund-audit.csv".to_owned(), content: record::sheet(ui, form).await? })
@@ -148,8 +169,8 @@ fn local_path(path: &str) -> String {
 }
 
 async fn relocate(ui: &WebUi, name: &WorkloadName, form: &Input) -> Result<Done, Failure> {
-    let (how, to) = (workloads::how(form.get("how")), form.get("to"));
-    let plan = workloads::move_plan(ui, name, how, to).await?;
+    let (how, to) = (moves::how(form.get("how")), form.get("to"));
+    let plan = moves::move_plan(ui, name, how, to).await?;
     if !plan.alive.is_empty() && !form.has("accept-loss") {
         return Err(Failure::new(t!("failover-alive", clusters = plan.alive.join(", "))).remedy(t!("page-tick")));
     }
@@ -158,6 +179,9 @@ async fn relocate(ui: &WebUi, name: &WorkloadName, form: &Input) -> Result<Done,
     }
     if plan.starts_empty && !form.has("start-empty") {
         return Err(Failure::new(t!("page-not-agreed", workload = name.to_string())).remedy(t!("page-tick")));
+    }
+    if let Some(warning) = plan.no_standby.as_ref().filter(|_| !form.has("no-standby")) {
+        return Err(Failure::new(warning.as_str()).remedy(t!("page-tick")));
     }
     let emergency = Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
     if let Some(not_now) = plan.closed.filter(|_| emergency.is_none()) {
@@ -189,7 +213,8 @@ async fn relocate(ui: &WebUi, name: &WorkloadName, form: &Input) -> Result<Done,
             (t!("about-failover", workload = name.to_string()), Command::Failover { workload, to, accept_loss })
         }
     };
-    ui.client.write(about, command).await?;
+    ui.write(about.as_str(), command).await?;
+    ui.results.tell(Tone::Info, t!("page-started", about = about));
     ui.live.hurry();
     Ok(Done::Redirect(format!("/workloads/{name}")))
 }
@@ -204,7 +229,7 @@ async fn admit(ui: &WebUi, admission: &Admission, approves: bool, form: &Input) 
         let reason = form.get("reason").to_owned();
         (t!("about-refuse-site", site = name), Command::RefuseAdmission { request: admission.hash, reason })
     };
-    ui.client.write(about, command).await?;
+    ui.write(about, command).await?;
     Ok(Done::Redirect(format!("/admissions/{}", admission.hash)))
 }
 

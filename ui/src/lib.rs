@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::future::poll_fn;
 use std::pin::pin;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 use hyper::Request;
 use hyper::body::Incoming;
@@ -28,6 +28,7 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::net::TcpListener;
 use tokio::task::LocalSet;
+use verbund_api::preferred_language;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
@@ -37,9 +38,12 @@ use verbund_texts::{Lang, t};
 
 use crate::html::Page;
 use crate::server::answer::{self, Answer};
+use crate::server::drains::Drains;
 use crate::server::gate::Gate;
 use crate::server::input;
 use crate::server::live::Live;
+use crate::server::rejections::Rejections;
+use crate::server::results::Results;
 
 /// The local web page of one user.
 struct WebUi {
@@ -51,7 +55,15 @@ struct WebUi {
     record: RecordCache,
     live: Live,
     gate: Gate,
+    /// The language of the last request. Work in the background uses it.
     lang: Cell<Lang>,
+    /// The language that the user chose instead of the browser's.
+    chosen: Cell<Option<Lang>>,
+    results: Results,
+    drains: Drains,
+    rejections: Rejections,
+    /// This value, for work in the background.
+    itself: Weak<Self>,
     /// Answers to recent forms by number, each with the path of the area to which it belongs.
     answers: RefCell<BTreeMap<usize, (String, Page)>>,
 }
@@ -75,14 +87,27 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
     let Options { context, port, opens_browser, print } = options;
     // Asks for the key's passphrase here, once, so that no page has to.
     let key = client.author().await?.id();
+    let client = client.with_other_sites().await;
     let port = port.unwrap_or(0);
     let listener = TcpListener::bind(("127.0.0.1", port))
         .await
         .map_err(|error| Failure::new(t!("ui-no-port", port = port, reason = verbund_errors::chain(&error))))?;
     let gate = Gate::new(listener.local_addr()?.port());
-    let (record, live, lang) = (RecordCache::default(), Live::of(key), Cell::new(verbund_texts::lang()));
-    let answers = RefCell::default();
-    let ui = Rc::new(WebUi { context, key, client, record, live, gate, lang, answers });
+    let ui = Rc::new_cyclic(|itself| WebUi {
+        context,
+        key,
+        client,
+        record: RecordCache::default(),
+        live: Live::of(key),
+        gate,
+        lang: Cell::new(verbund_texts::lang()),
+        chosen: Cell::default(),
+        results: Results::default(),
+        drains: Drains::default(),
+        rejections: Rejections::default(),
+        itself: itself.clone(),
+        answers: RefCell::default(),
+    });
     let open = ui.gate.ticket();
     print(&format!("{open}\n"))?;
     say(&t!("ui-open", port = listener.local_addr()?.port()));
@@ -91,10 +116,9 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
     }
     LocalSet::new()
         .run_until(async {
-            let known = Rc::clone(&ui);
-            tokio::task::spawn_local(async move { known.live.follow(&known.client).await });
-            let more = Rc::clone(&ui);
-            tokio::task::spawn_local(async move { hand_out_tickets(&more, print).await });
+            ui.spawn(async |ui| ui.live.follow(&ui.client).await);
+            ui.spawn(async |ui| ui.rejections.follow(ui).await);
+            ui.spawn(async move |ui| hand_out_tickets(ui, print).await);
             tokio::select! {
                 failed = serve(&ui, listener) => failed,
                 _ = tokio::signal::ctrl_c() => Ok(Exit::Ok),
@@ -154,13 +178,25 @@ fn browse(address: &str) {
     }
 }
 
+/// Sets the language for each poll, because several requests are handled at the same time.
+async fn in_language<T>(lang: impl Fn() -> Lang, work: impl Future<Output = T>) -> T {
+    let mut work = pin!(work);
+    poll_fn(|context| verbund_texts::within(lang(), || work.as_mut().poll(context))).await
+}
+
 impl WebUi {
+    /// Runs work in the background, in the language of the last request.
+    fn spawn(&self, work: impl AsyncFnOnce(&Self) + 'static) {
+        if let Some(ui) = self.itself.upgrade() {
+            tokio::task::spawn_local(async move { in_language(|| ui.lang.get(), work(&ui)).await });
+        }
+    }
+
     async fn answer(&self, request: Request<Incoming>) -> hyper::Response<answer::Body> {
-        let lang = self.lang.get();
-        // Several requests are handled at the same time, and each may use another language. So the language is set for each poll.
-        let mut work = pin!(self.respond(request));
-        let answer = poll_fn(|context| verbund_texts::within(lang, || work.as_mut().poll(context))).await;
-        answer.into_response()
+        let headers = request.headers();
+        let browser = headers.contains_key(http::header::ACCEPT_LANGUAGE).then(|| preferred_language(headers));
+        let lang = self.chosen.get().or(browser).unwrap_or_else(verbund_texts::lang);
+        in_language(|| lang, self.respond(request)).await.into_response()
     }
 
     async fn respond(&self, request: Request<Incoming>) -> Answer {
@@ -181,16 +217,21 @@ impl WebUi {
         if !self.gate.is_known(&head.headers) {
             return self.closed();
         }
+        self.lang.set(verbund_texts::lang());
         if head.method == hyper::Method::POST {
             if let Err(status) = self.gate.check_origin(&head.headers) {
                 return Answer::refused(status);
             }
+            self.results.clear();
             let done = match input::read(&head.headers, body).await {
                 Ok(form) => acts::act(self, &path, &form).await,
                 Err(failure) => Err(failure),
             };
             return match done {
-                Ok(pages::Done::Redirect(to)) => Answer::redirect(&to),
+                Ok(pages::Done::Redirect(to)) => {
+                    self.results.show_at(&to);
+                    Answer::redirect(&to)
+                }
                 Ok(pages::Done::Page(page)) => self.keep_answer(&path, page),
                 Ok(pages::Done::File { name, content }) => Answer::file(&name, content),
                 Err(failure) => self.keep_answer(&path, pages::refused(&failure, self.gate.came_from(&head.headers))),
@@ -230,7 +271,7 @@ impl WebUi {
     }
 
     fn page(&self, page: Page, path: &str) -> Answer {
-        Answer::html(html::render(&pages::frame(self, path), &page))
+        Answer::html(html::render(&parts::frame::frame(self, path), &page))
     }
 
     /// Returns the page for browsers that have not been admitted. It shows nothing about the federation.

@@ -198,6 +198,12 @@ impl Browser {
         Ok(until_async(what, TIMEOUT, seen).await?.1)
     }
 
+    /// Waits until no element matches a selector.
+    pub async fn until_gone(&self, selector: &str) -> Result<Duration> {
+        let script = format!("return document.querySelector({})?.outerHTML ?? true", json!(selector));
+        self.until_true(&format!("the absence of {selector}"), &script).await
+    }
+
     /// Clicks a button, link or checkbox.
     pub async fn click(&self, selector: &str) -> Result<()> {
         let element = self.find(selector).await?;

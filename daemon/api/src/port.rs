@@ -4,6 +4,7 @@
 mod directives;
 mod formats;
 mod question;
+mod settled;
 mod state;
 
 use std::future::Future;
@@ -177,6 +178,8 @@ pub enum Question {
         cause: Cause,
         /// The target, if the caller names one.
         to: Option<ClusterName>,
+        /// Whether to return the end of the move instead of its first step.
+        settled: bool,
     },
     /// For each cluster, which rules prevent the workload from running there.
     Why(WorkloadName),

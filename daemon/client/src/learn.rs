@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ::http::Method;
+use tokio::sync::Mutex;
 use verbund_api::wire::ResourceList;
 use verbund_api::{MAX_LIMIT, VERBUND_INDEX};
 use verbund_identity::TrustDomain;
@@ -37,11 +38,16 @@ impl Client {
     pub async fn keep_learning(&self) {
         let known = self.context.learned.as_ref();
         let changed = |learned: &Learned| self.routes.directory() > learned.index;
-        let due = known.is_none_or(|learned| learned.is_due(now()) || changed(learned));
-        if !due || !self.routes.is_proven() {
+        if known.is_none_or(|learned| learned.is_due(now()) || changed(learned)) {
+            self.learn_within(TIMEOUT).await;
+        }
+    }
+
+    async fn learn_within(&self, timeout: Duration) {
+        if !self.routes.is_proven() {
             return;
         }
-        let Ok(Ok((learned, moved))) = tokio::time::timeout(TIMEOUT, self.learn()).await else { return };
+        let Ok(Ok((learned, moved))) = tokio::time::timeout(timeout, self.learn()).await else { return };
         // Another process may have replaced or removed the context in the meantime, or the file may not be writable.
         let followed = Contexts::change(&self.paths.contexts(), |contexts| {
             let Some(context) = contexts.contexts.get_mut(&self.name) else { return Ok(false) };
@@ -54,6 +60,18 @@ impl Client {
             let (site, pin) = (site.to_string(), pin.to_string());
             say(&t!("context-follows", site = site, context = self.name.as_str(), pin = pin));
         }
+    }
+
+    /// Learns the other sites now, and returns a client that uses them. Commands that end soon learn at their end instead.
+    /// Returns the same client if no site answers.
+    pub async fn with_other_sites(self) -> Self {
+        if self.status().await.is_err() {
+            return self;
+        }
+        self.learn_within(self.unreachable_deadline).await;
+        let stored = Contexts::read(&self.paths.contexts()).ok().and_then(|mut all| all.contexts.remove(&self.name));
+        let Some(context) = stored.filter(|stored| stored.federation == self.context.federation) else { return self };
+        Self { routes: Arc::new(Routes::of(&context, now())), reader: Mutex::new(None), context, ..self }
     }
 
     async fn learn(&self) -> Result<(Learned, Option<Moved>), Failure> {

@@ -6,7 +6,7 @@ use verbund_api::ProblemKind;
 use verbund_api::port::Formats;
 use verbund_machine::DryRun;
 use verbund_machine::planner::{Report, SiteLoss};
-use verbund_model::resource::Workload;
+use verbund_model::resource::{Placement, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
 
@@ -59,10 +59,7 @@ impl Client {
         how: Move,
         target: Option<&ClusterName>,
     ) -> Result<Read<DryRun>, Failure> {
-        let to = target.map(|to| format!("&to={}", escape(to.as_str()))).unwrap_or_default();
-        let (name, consistency) = (escape(workload.as_str()), self.consistency.as_str());
-        let path = format!("/v1/plan?workload={name}&cause={}{to}&consistency={consistency}", how.as_str());
-        let answer = self.read(&path).await?;
+        let answer = self.read(&self.move_path(workload, how, target)).await?;
         let is_missing = answer.as_ref().is_err_and(|error: &ApiError| error.kind() == Some(ProblemKind::NotFound));
         let hint = match target.filter(|_| is_missing) {
             Some(target) => self.other_kind(Kind::Cluster, target.as_str()).await,
@@ -72,6 +69,18 @@ impl Client {
             Some(hint) => failure.remedy(hint),
             None => failure,
         })
+    }
+
+    /// Returns the placement at the end of a move. Returns `None` if the site does not tell, as one of an older release.
+    pub async fn end_of_move(&self, workload: &WorkloadName, how: Move, to: Option<&ClusterName>) -> Option<Placement> {
+        let answer = self.read::<DryRun>(&(self.move_path(workload, how, to) + "&settled=true")).await;
+        Some(answer.ok()?.ok()?.value.plan.placement)
+    }
+
+    fn move_path(&self, workload: &WorkloadName, how: Move, target: Option<&ClusterName>) -> String {
+        let to = target.map(|to| format!("&to={}", escape(to.as_str()))).unwrap_or_default();
+        let (name, consistency) = (escape(workload.as_str()), self.consistency.as_str());
+        format!("/v1/plan?workload={name}&cause={}{to}&consistency={consistency}", how.as_str())
     }
 
     /// Returns the enabled log formats, and the formats that each node supports.

@@ -85,6 +85,18 @@ pub enum Course {
     UnderWay,
 }
 
+impl Course {
+    #[must_use]
+    pub fn text(self) -> String {
+        match self {
+            Self::StopsFirst => t!("drain-stops-first"),
+            Self::KeepsServing => t!("drain-keeps-serving"),
+            Self::Reserved => t!("drain-reserved"),
+            Self::UnderWay => t!("drain-under-way"),
+        }
+    }
+}
+
 /// Why a copy stays.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use verbund_machine::DryRun;
-use verbund_model::resource::{CopyPhase, CopyRole, Millis, PlacedCopy, Placement, Waiting, Workload};
+use verbund_model::resource::{CopyPhase, CopyRole, Millis, Mode, PlacedCopy, Placement, Waiting, Workload};
 use verbund_model::{ClusterName, WorkloadName};
 
 use crate::exit::Exit;
@@ -133,7 +133,11 @@ impl Report {
 /// Describes how long the drill may take.
 pub fn predicted(workload: &Workload) -> String {
     let stop = verbund_texts::age(workload.spec.stop_budget.into());
-    t!("drill-predicted", stop = stop, rto = workload.spec.rto)
+    let order = match workload.spec.mode {
+        Mode::Exclusive { .. } => t!("drill-stops-first", stop = stop),
+        Mode::Parallel { .. } => t!("drill-starts-first", stop = stop),
+    };
+    t!("drill-predicted", order = order, rto = workload.spec.rto)
 }
 
 #[cfg(test)]

@@ -1,14 +1,16 @@
 //! Information for the user before a workload is moved.
 
+use verbund_agent_core::claims::{self, Way};
 use verbund_machine::DryRun;
-use verbund_model::WorkloadName;
 use verbund_model::resource::{Cluster, CopyRole, Lease, Mode, Placement, Presence, Workload};
 use verbund_model::view::Kind;
+use verbund_model::{ClusterName, WorkloadName};
+use verbund_texts::listed;
 
 use super::database::{self, Successor};
 use super::volumes::{self, Without};
 use super::{from_resource, placing};
-use crate::client::Client;
+use crate::client::{Client, Move};
 use crate::failure::Failure;
 use crate::t;
 
@@ -31,6 +33,29 @@ pub async fn without(
     volumes::sealed(workload).iter().for_each(|text| tell(text));
     let without = Without::of(workload, before.as_ref(), &dry.plan.placement)?;
     Some(without.look(client, &workload.name).await)
+}
+
+/// Returns a warning if a workload demands a standby, and runs without one in this placement.
+#[must_use]
+pub fn lacks_standby(workload: &Workload, after: &Placement) -> Option<String> {
+    let has = |role| after.copies.iter().any(|copy| copy.role == role);
+    let lacks = workload.spec.standby.is_some() && has(CopyRole::Active) && !has(CopyRole::Standby);
+    lacks.then(|| t!("move-no-standby", workload = workload.name.to_string()))
+}
+
+/// Describes the standby at the end of a move. Returns `None` if the workload demands none, or if the site does not tell.
+pub async fn standby_after(
+    client: &Client,
+    workload: &Workload,
+    how: Move,
+    to: Option<&ClusterName>,
+) -> Option<String> {
+    workload.spec.standby?;
+    let after = client.end_of_move(&workload.name, how, to).await.filter(|after| after.target.is_none())?;
+    let standby = after.copies.iter().find(|copy| copy.role == CopyRole::Standby);
+    standby
+        .map(|copy| t!("move-standby", cluster = copy.cluster.to_string()))
+        .or_else(|| lacks_standby(workload, &after))
 }
 
 /// Returns the database on which a workload would continue after a failover, if it has one.
@@ -85,13 +110,20 @@ pub async fn alive(client: &Client, placement: Option<&Placement>) -> Result<Vec
     Ok(alive)
 }
 
-/// Describes the order in which copies start and stop in a planned move. It loses nothing, unless volumes do.
+/// Describes the order in which copies start and stop in a planned move. It promises nothing for data that the
+/// application replicates itself.
 #[must_use]
 pub fn order_of_copies(workload: &Workload) -> String {
-    match workload.spec.mode {
+    let order = match workload.spec.mode {
         Mode::Parallel { .. } => t!("move-overlaps"),
-        Mode::Exclusive { .. } => t!("move-loses-nothing"),
+        Mode::Exclusive { .. } => t!("move-stops-first"),
+    };
+    let mut own = claims::of(&workload.spec);
+    own.retain(|claim| claim.way == Some(Way::Replicated));
+    if own.is_empty() {
+        return t!("move-loses-nothing", order = order);
     }
+    t!("move-unchecked", order = order, objects = listed(own.iter().map(|claim| &claim.object)))
 }
 
 #[cfg(test)]
@@ -99,6 +131,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::database::tests::{cluster, workload as with_database};
 
     fn workload(rpo: u32) -> Workload {
         serde_json::from_value(json!({
@@ -116,5 +149,14 @@ mod tests {
         assert!(losses(&workload(30), &[], None, None).contains("30"));
         let text = losses(&workload(0), &["nord".to_owned()], None, None);
         assert!(text.contains("nord") && text.contains(&t!("failover-rpo-none")), "{text}");
+    }
+
+    #[test]
+    fn move_promises_nothing_for_data_that_the_application_replicates() {
+        let files = serde_json::json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim",
+            "metadata": { "name": "files", "annotations": { "verbund.de/data": "replicated" } } });
+        assert!(order_of_copies(&with_database(&[cluster("db")])).contains("No data is lost"));
+        let text = order_of_copies(&with_database(&[cluster("db"), files]));
+        assert!(!text.contains("No data is lost") && text.contains("PersistentVolumeClaim files"), "{text}");
     }
 }

@@ -48,14 +48,14 @@ pub fn phase(phase: &CopyPhase) -> String {
 }
 
 /// Describes the state of a copy. One that is being stopped counts as running until somebody confirms that it has
-/// stopped, whatever its agent reported before. The state of an active copy on a cluster that does not answer is
+/// stopped, whatever its agent reported before. The state of any other copy on a cluster that does not answer is
 /// unknown.
 #[must_use]
 pub fn state(copy: &PlacedCopy, silences: &Silences) -> String {
     match (copy.role, silences.of_cluster(&copy.cluster)) {
         (CopyRole::Stopping, _) => t!("copy-unconfirmed"),
-        (CopyRole::Active, Some(silence)) => t!("copy-unknown", why = silence::text(silence)),
-        (CopyRole::Active | CopyRole::Standby, _) => phase(&copy.phase),
+        (_, Some(silence)) => t!("copy-unknown", why = silence::text(silence)),
+        (_, None) => phase(&copy.phase),
     }
 }
 

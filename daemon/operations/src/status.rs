@@ -1,5 +1,6 @@
 //! The state of the federation, and what in it needs attention.
 
+mod causes;
 mod placings;
 mod sites;
 mod standbys;
@@ -19,6 +20,7 @@ use verbund_errors::phrase;
 use verbund_texts::{age, local};
 
 pub use placings::issues as issues_of_placings;
+pub use standbys::gaps as standby_gaps;
 pub use verbund_api::silence::{HEARD_MS, SILENT_MS};
 pub use waiting::{Waiting, Waits, format_of};
 
@@ -85,13 +87,15 @@ pub struct StatusIssue {
     pub plain: Option<String>,
     /// The resource that it concerns, if there is one.
     pub about: Option<(Kind, String)>,
+    /// True if it concerns several workloads.
+    pub is_about_workloads: bool,
     /// The node's name for it, if it is an alarm or a warning.
     pub name: Option<String>,
 }
 
 impl StatusIssue {
     fn new(bad: bool, text: String) -> Self {
-        Self { bad, text, plain: None, about: None, name: None }
+        Self { bad, text, plain: None, about: None, is_about_workloads: false, name: None }
     }
 
     fn told(bad: bool, told: &Notice) -> Self {
@@ -110,6 +114,10 @@ impl StatusIssue {
     #[must_use]
     pub fn plain(&self) -> &str {
         self.plain.as_deref().unwrap_or(&self.text)
+    }
+
+    fn about_workloads(self) -> Self {
+        Self { is_about_workloads: true, ..self }
     }
 
     fn about(mut self, kind: Kind, name: &impl ToString) -> Self {

@@ -87,6 +87,12 @@ pub fn happened(reason: &str) -> String {
     known.unwrap_or_else(|| reason.to_owned())
 }
 
+/// Returns the log index of the verdict that the log names as the cause of a change.
+#[must_use]
+pub fn verdict_of(description: &str) -> Option<&str> {
+    description.strip_prefix("moved because of verdict ")?.split(|c: char| !c.is_ascii_digit()).next()
+}
+
 /// Returns true if the log describes a change as a drill.
 #[must_use]
 pub fn is_drill(description: &str) -> bool {

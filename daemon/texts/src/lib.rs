@@ -19,7 +19,7 @@ use std::sync::OnceLock;
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 
-pub use happened::{happened, is_about_missing_rows, is_drill};
+pub use happened::{happened, is_about_missing_rows, is_drill, verdict_of};
 pub use lang::Lang;
 pub use lists::{groups, kinds, listed, word};
 pub use localised::{Localised, both};
@@ -66,6 +66,7 @@ files!(
     "check.ftl",
     "page.ftl",
     "page-sites.ftl",
+    "page-tasks.ftl",
     "page-people.ftl",
     "page-proofs.ftl",
     "report.ftl",

@@ -1,21 +1,27 @@
-//! The frame of every page: header, navigation, and where the data comes from.
+//! The frame of every page: header, navigation, messages, and where the data comes from.
 
 use maud::{DOCTYPE, Markup, html};
 use verbund_texts::{lang, t};
 
-use crate::html::Page;
-use crate::html::render::{Ids, blocks, section};
+use crate::html::render::Renderer;
+use crate::html::{Block, Page, Tone};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Frame {
     pub federation: String,
-    /// The name of the context; for coordinators, also their own name.
+    /// Who the user is.
     pub person: String,
     pub tabs: Vec<Tab>,
     /// The path of the page with its query. Switching the language leads back to it.
     pub path: String,
-    /// `None` until a site has answered.
-    pub source: Option<Source>,
+    /// Shown above the heading: lost connections, and the result of the last action.
+    pub messages: Vec<Block>,
+    /// The site that the data comes from, and when.
+    pub source: String,
+    /// Whether the data is too old to show anything as good.
+    pub is_old: bool,
+    /// The local date, such as `2026-12-24`.
+    pub today: String,
 }
 
 /// An entry of the navigation.
@@ -29,18 +35,10 @@ pub struct Tab {
     pub here: bool,
 }
 
-/// The site that the data comes from, and the data's age.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Source {
-    pub text: String,
-    /// Whether the data is too old to base decisions on.
-    pub stale: bool,
-}
-
 /// Renders a page in the current language.
 #[must_use]
 pub fn render(frame: &Frame, page: &Page) -> String {
-    let ids = Ids::beside(&page.sections);
+    let content = Renderer::new(frame, &page.sections);
     let markup = html! {
         (DOCTYPE)
         html lang=(lang().tag()) {
@@ -56,12 +54,15 @@ pub fn render(frame: &Frame, page: &Page) -> String {
             body {
                 a.skip href="#main" { (t!("page-skip")) }
                 (head(frame))
-                main #main tabindex="-1" data-still=[page.still.then_some("")] {
+                main #main tabindex="-1" data-still[page.still] data-polls[page.polls] {
+                    // The script shows this, because nothing can be rendered once the server has stopped.
+                    div #frame-ended hidden { (content.blocks(&[Block::alert(Tone::Bad, t!("page-session-ended"))], "")) }
+                    div #frame-messages data-live { (content.blocks(&frame.messages, "")) }
                     h1 #frame-title data-live { (page.title) }
-                    div #frame-lead data-live { (blocks(&page.lead, &ids)) }
-                    @for one in &page.sections { (section(one, &ids)) }
+                    div #frame-lead data-live { (content.blocks(&page.lead, &page.title)) }
+                    @for one in &page.sections { (content.section(one)) }
                 }
-                (foot(frame))
+                (foot(frame, &content))
             }
         }
     };
@@ -73,23 +74,42 @@ fn head(frame: &Frame) -> Markup {
         header {
             div.bar {
                 p.name { strong { "Verbund" } " " (frame.federation) }
-                p.person { (t!("page-person", person = frame.person.as_str())) }
+                p.person #frame-person data-live { (frame.person) }
                 (languages(&frame.path))
             }
-            nav aria-label=(t!("page-ways")) {
-                ul #frame-ways data-live {
-                    @for tab in &frame.tabs {
-                        li {
-                            a href=(tab.href) aria-current=[tab.here.then_some("page")] {
-                                (tab.text)
-                                @if tab.count > 0 {
-                                    " " span.count { (tab.count) span.unseen { " " (t!("page-waits")) } }
-                                }
-                            }
+            @if !frame.tabs.is_empty() {
+                // On narrow screens, the script closes the menu.
+                details.menu open {
+                    summary { (t!("page-menu")) }
+                    div { (navigation(&frame.tabs)) (search()) }
+                }
+            }
+        }
+    }
+}
+
+fn navigation(tabs: &[Tab]) -> Markup {
+    html! {
+        nav aria-label=(t!("page-ways")) {
+            ul #frame-ways data-live {
+                @for tab in tabs {
+                    li {
+                        a href=(tab.href) aria-current=[tab.here.then_some("page")] {
+                            (tab.text)
+                            @if tab.count > 0 { " " span.count { (tab.count) span.unseen { " " (t!("page-waits")) } } }
                         }
                     }
                 }
             }
+        }
+    }
+}
+
+fn search() -> Markup {
+    html! {
+        form.search role="search" action="/search" {
+            input #frame-search type="search" name="q" aria-label=(t!("page-search-all")) placeholder=(t!("page-search-all"));
+            button type="submit" { (t!("page-find")) }
         }
     }
 }
@@ -109,13 +129,10 @@ fn languages(path: &str) -> Markup {
     }
 }
 
-fn foot(frame: &Frame) -> Markup {
+fn foot(frame: &Frame, content: &Renderer<'_>) -> Markup {
     html! {
         footer {
-            @match &frame.source {
-                Some(source) => p #frame-source data-live .stale[source.stale] { (source.text) },
-                None => p #frame-source data-live .stale { (t!("page-no-source")) },
-            }
+            p #frame-source data-live .stale[frame.is_old] { (content.text(&frame.source)) }
             p { a href="/accessibility" { (t!("page-accessibility")) } }
         }
     }

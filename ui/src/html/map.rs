@@ -41,27 +41,28 @@ pub struct SiteOnMap {
     pub href: String,
 }
 
-pub fn draw(sites: &SitesOnMap) -> Markup {
+/// Draws the map. If the data `is_old`, no site is shown as good.
+pub fn draw(sites: &SitesOnMap, is_old: bool) -> Markup {
     let (width, height) = (5 * SIZE, 5 * SIZE);
     html! {
         svg.map viewBox={ "0 0 " (width) " " (height) } aria-hidden="true" {
             @for (land, column, row) in TILES {
                 @let here: Vec<&SiteOnMap> = sites.sites.iter().filter(|site| site.land.ends_with(land)).collect();
-                (tile(land, column * SIZE, row * SIZE, &here))
+                (tile(land, column * SIZE, row * SIZE, &here, is_old))
             }
         }
     }
 }
 
 /// Draws a Land in the colour of its worst site. A tooltip names its sites.
-fn tile(land: &str, x: u32, y: u32, here: &[&SiteOnMap]) -> Markup {
-    let worst = here.iter().map(|site| site.tone).max_by_key(|tone| match tone {
-        Tone::Good | Tone::Info => 0,
+fn tile(land: &str, x: u32, y: u32, here: &[&SiteOnMap], is_old: bool) -> Markup {
+    let worst = here.iter().map(|site| site.tone.aged(is_old)).max_by_key(|tone| match tone {
+        Tone::Good | Tone::Info | Tone::Unknown => 0,
         Tone::Warning => 1,
         Tone::Bad => 2,
     });
     let class = match worst {
-        None => "land",
+        None | Some(Tone::Unknown) => "land",
         Some(Tone::Good | Tone::Info) => "land good",
         Some(Tone::Warning) => "land warning",
         Some(Tone::Bad) => "land bad",

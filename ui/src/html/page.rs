@@ -11,6 +11,8 @@ pub enum Tone {
     Warning,
     Bad,
     Info,
+    /// It was good at the last contact, which is too long ago.
+    Unknown,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,6 +24,8 @@ pub struct Page {
     pub sections: Vec<Section>,
     /// Whether the page is not updated, for example because the answer to a form cannot be requested again.
     pub still: bool,
+    /// Whether the script asks for the page at an interval, because its content is not in the state.
+    pub polls: bool,
 }
 
 /// A part of a page. The script updates it when its content changes.
@@ -77,15 +81,40 @@ pub struct Cell {
     /// The path that it links to.
     pub href: Option<String>,
     pub tone: Option<Tone>,
+    /// Shown before the text, which must state the same.
+    pub bar: Option<Bar>,
+}
+
+/// Two shares of a whole, in percent. The rest is free.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bar {
+    pub first: u8,
+    pub second: u8,
+}
+
+impl Bar {
+    /// Returns the shares of `whole`. Together they never exceed it.
+    pub fn of(first: u64, second: u64, whole: u64) -> Self {
+        let percent =
+            |part: u64| u8::try_from(u128::from(part) * 100 / u128::from(whole.max(1))).unwrap_or(100).min(100);
+        Self { first: percent(first), second: percent(second).min(100 - percent(first)) }
+    }
+}
+
+impl Block {
+    /// Returns a message without details.
+    pub fn alert(tone: Tone, title: impl Into<String>) -> Self {
+        Self::Alert { tone, title: title.into(), lines: Vec::new() }
+    }
 }
 
 impl Cell {
     pub fn link(text: impl Into<String>, href: impl Into<String>) -> Self {
-        Self { text: text.into(), href: Some(href.into()), tone: None }
+        Self { text: text.into(), href: Some(href.into()), ..Self::default() }
     }
 
     pub fn marked(tone: Tone, text: impl Into<String>) -> Self {
-        Self { text: text.into(), href: None, tone: Some(tone) }
+        Self { text: text.into(), tone: Some(tone), ..Self::default() }
     }
 
     /// Adds a link to the text.
@@ -98,7 +127,7 @@ impl Cell {
 
 impl From<String> for Cell {
     fn from(text: String) -> Self {
-        Self { text, href: None, tone: None }
+        Self { text, ..Self::default() }
     }
 }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use maud::{Markup, html};
 use verbund_texts::t;
 
-use crate::html::{Block, Cell, Field, Form, Section, Table, Tone, map};
+use crate::html::{Bar, Block, Cell, Field, Form, Frame, Section, Table, Tone, map, times};
 
 impl Tone {
     const fn class(self) -> &'static str {
@@ -15,7 +15,13 @@ impl Tone {
             Self::Warning => "warning",
             Self::Bad => "bad",
             Self::Info => "info",
+            Self::Unknown => "unknown",
         }
+    }
+
+    /// Returns the tone for data that may be old. Old data proves nothing good.
+    pub(super) fn aged(self, is_old: bool) -> Self {
+        if is_old && self == Self::Good { Self::Unknown } else { self }
     }
 
     /// Returns a sign, so that the meaning does not depend on the colour.
@@ -25,89 +31,120 @@ impl Tone {
             Self::Warning => "!",
             Self::Bad => "✗",
             Self::Info => "i",
+            Self::Unknown => "?",
         }
     }
 }
 
-pub fn section(section: &Section, ids: &Ids) -> Markup {
-    let heading = format!("{}-title", section.id);
-    html! {
-        section id=(section.id) aria-labelledby=(heading) data-live {
-            h2 id=(heading) { (section.title) }
-            (blocks(&section.blocks, ids))
+/// Renders the content of one page.
+pub struct Renderer<'a> {
+    frame: &'a Frame,
+    ids: Ids,
+}
+
+impl<'a> Renderer<'a> {
+    pub fn new(frame: &'a Frame, sections: &[Section]) -> Self {
+        Self { frame, ids: Ids::beside(sections) }
+    }
+
+    pub fn section(&self, section: &Section) -> Markup {
+        let heading = format!("{}-title", section.id);
+        html! {
+            section id=(section.id) aria-labelledby=(heading) data-live {
+                h2 id=(heading) { (self.text(&section.title)) }
+                (self.blocks(&section.blocks, &section.title))
+            }
         }
     }
-}
 
-pub fn blocks(all: &[Block], ids: &Ids) -> Markup {
-    html! { @for one in all { (block(one, ids)) } }
-}
-
-fn block(block: &Block, ids: &Ids) -> Markup {
-    match block {
-        Block::Text(text) => html! { p { (text) } },
-        Block::Alert { tone, title, lines } => alert(*tone, title, lines),
-        Block::Facts(facts) => html! {
-            dl { @for (name, value) in facts { div { dt { (name) } dd { (cell(value)) } } } }
-        },
-        Block::Table(table) => self::table(table),
-        Block::Code(text) => html! { pre tabindex="0" { code { (text) } } },
-        Block::Links(links) => html! { ul.links { @for link in links { li { (cell(link)) } } } },
-        Block::Map(sites) => map::draw(sites),
-        Block::Form(form) => self::form(form, ids),
-        Block::Details(words, inner) => html! { details { summary { (words) } (blocks(inner, ids)) } },
+    /// Renders the blocks below a heading.
+    pub fn blocks(&self, all: &[Block], heading: &str) -> Markup {
+        html! { @for one in all { (self.block(one, heading)) } }
     }
-}
 
-fn alert(tone: Tone, title: &str, lines: &[Cell]) -> Markup {
-    // Screen readers announce changes in both roles. An `alert` also interrupts them.
-    let role = if tone == Tone::Bad { "alert" } else { "status" };
-    html! {
-        div.alert.(tone.class()) role=(role) {
-            p.title { span.sign aria-hidden="true" { (tone.sign()) } " " (title) }
-            @if !lines.is_empty() { ul { @for line in lines { li { (cell(line)) } } } }
+    pub fn text(&self, text: &str) -> Markup {
+        times::shortened(text, &self.frame.today)
+    }
+
+    fn block(&self, block: &Block, heading: &str) -> Markup {
+        match block {
+            Block::Text(text) => html! { p { (self.text(text)) } },
+            Block::Alert { tone, title, lines } => self.alert(tone.aged(self.frame.is_old), title, lines),
+            Block::Facts(facts) => html! {
+                dl { @for (name, value) in facts { div { dt { (name) } dd { (self.cell(value)) } } } }
+            },
+            Block::Table(table) => self.table(table, heading),
+            Block::Code(text) => html! { pre tabindex="0" { code { (text) } } },
+            Block::Links(links) => html! { ul.links { @for link in links { li { (self.cell(link)) } } } },
+            Block::Map(sites) => map::draw(sites, self.frame.is_old),
+            Block::Form(form) => self::form(form, &self.ids),
+            Block::Details(words, inner) => html! { details { summary { (words) } (self.blocks(inner, words)) } },
         }
     }
-}
 
-fn cell(cell: &Cell) -> Markup {
-    let text = html! {
-        @match cell.tone {
-            Some(tone) => span.mark.(tone.class()) { span.sign aria-hidden="true" { (tone.sign()) } "\u{a0}" (cell.text) },
-            None => (cell.text),
+    fn alert(&self, tone: Tone, title: &str, lines: &[Cell]) -> Markup {
+        // Screen readers announce changes in both roles. An `alert` also interrupts them.
+        let role = if tone == Tone::Bad { "alert" } else { "status" };
+        html! {
+            div.alert.(tone.class()) role=(role) {
+                p.title { span.sign aria-hidden="true" { (tone.sign()) } " " (self.text(title)) }
+                @if !lines.is_empty() { ul { @for line in lines { li { (self.cell(line)) } } } }
+            }
         }
-    };
-    match &cell.href {
-        Some(href) => html! { a href=(href) { (text) } },
-        None => text,
     }
-}
 
-fn table(table: &Table) -> Markup {
-    if table.rows.is_empty() {
-        return html! { p.empty { (table.empty) } };
+    fn cell(&self, cell: &Cell) -> Markup {
+        let text = self.text(&cell.text);
+        let text = match cell.tone.map(|tone| tone.aged(self.frame.is_old)) {
+            Some(tone) => {
+                html! { span.mark.(tone.class()) { span.sign aria-hidden="true" { (tone.sign()) } "\u{a0}" (text) } }
+            }
+            None => text,
+        };
+        html! {
+            @if let Some(shares) = cell.bar { (bar(shares)) }
+            @match &cell.href {
+                Some(href) => a href=(href) { (text) },
+                None => (text),
+            }
+        }
     }
-    html! {
-        // Wide tables scroll on their own. `tabindex` makes that possible with the keyboard.
-        div.wide tabindex="0" role="region" aria-label=(t!("page-table", caption = table.caption.as_str())) {
-            // On narrow screens, the stylesheet shows each row as a list. Browsers then drop the implicit roles, so they are set
-            // here.
-            table role="table" {
-                caption.unseen { (table.caption) }
-                thead role="rowgroup" {
-                    tr role="row" { @for name in &table.head { th scope="col" role="columnheader" { (name) } } }
-                }
-                tbody role="rowgroup" {
-                    @for row in &table.rows {
-                        tr role="row" {
-                            @for (at, one) in row.iter().enumerate() {
-                                @if at == 0 { th scope="row" role="rowheader" { (cell(one)) } }
-                                @else { td role="cell" data-name=[table.head.get(at)] { (cell(one)) } }
+
+    fn table(&self, table: &Table, heading: &str) -> Markup {
+        if table.rows.is_empty() {
+            return html! { p.empty { (table.empty) } };
+        }
+        html! {
+            // Wide tables scroll on their own. The script makes those a tab stop with this name.
+            div.wide data-name=(t!("page-table", caption = table.caption.as_str())) {
+                // On narrow screens, the stylesheet shows each row as a list. Browsers then drop the implicit roles, so they are
+                // set here.
+                table role="table" {
+                    @if table.caption != heading { caption.unseen { (table.caption) } }
+                    thead role="rowgroup" {
+                        tr role="row" { @for name in &table.head { th scope="col" role="columnheader" { (name) } } }
+                    }
+                    tbody role="rowgroup" {
+                        @for row in &table.rows {
+                            tr role="row" {
+                                @for (at, one) in row.iter().enumerate() {
+                                    @if at == 0 { th scope="row" role="rowheader" { (self.cell(one)) } }
+                                    @else { td role="cell" data-name=[table.head.get(at)] { (self.cell(one)) } }
+                                }
                             }
                         }
                     }
                 }
             }
+        }
+    }
+}
+
+fn bar(Bar { first, second }: Bar) -> Markup {
+    html! {
+        svg.shares viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true" {
+            rect.first width=(first) height="1" {}
+            rect.second x=(first) width=(second) height="1" {}
         }
     }
 }
@@ -124,11 +161,11 @@ fn form(form: &Form, ids: &Ids) -> Markup {
 }
 
 /// The HTML ids that a page already uses. Two forms may have a field of the same name.
-pub struct Ids(RefCell<BTreeMap<String, usize>>);
+struct Ids(RefCell<BTreeMap<String, usize>>);
 
 impl Ids {
     /// Starts with the ids of the sections, as a field may have the name of one.
-    pub fn beside(sections: &[Section]) -> Self {
+    fn beside(sections: &[Section]) -> Self {
         Self(RefCell::new(sections.iter().map(|section| (section.id.to_owned(), 1)).collect()))
     }
 

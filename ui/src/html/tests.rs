@@ -38,6 +38,7 @@ fn all_texts_are_escaped() {
         Block::Details(evil.into(), vec![Block::Text(evil.into())]),
     ];
     let frame = Frame { federation: evil.into(), person: evil.into(), path: evil.into(), ..Frame::default() };
+    let frame = Frame { source: evil.into(), messages: vec![Block::alert(Tone::Bad, evil)], ..frame };
     let html = render(&frame, &page(blocks));
     let count = |wanted: &str| html.matches(wanted).count();
     assert_eq!(count("<script"), 1, "only the script of the page itself is allowed");
@@ -88,6 +89,21 @@ fn fields_of_the_same_name_get_unique_ids() {
     ids.dedup();
     assert_eq!(ids.len(), count, "{ids:?}");
     assert_eq!(html.matches("checked").count(), 2);
+}
+
+#[test]
+fn old_data_is_never_good() {
+    let site = SiteOnMap { name: "nord".into(), land: "DE-SH".into(), tone: Tone::Good, href: "/".into() };
+    let cells = Block::Links(vec![Cell::marked(Tone::Good, "bereit")]);
+    let page = page(vec![Block::alert(Tone::Good, "Alles"), cells, Block::Map(SitesOnMap { sites: vec![site] })]);
+    let good = |is_old| render(&Frame { is_old, ..Frame::default() }, &page).matches(" good\"").count();
+    assert_eq!((good(false), good(true)), (3, 0));
+}
+
+#[test]
+fn shares_never_exceed_the_bar() {
+    assert_eq!(Bar::of(3, 3, 4), Bar { first: 75, second: 25 });
+    assert_eq!(Bar::of(u64::MAX, 1, 0), Bar { first: 100, second: 0 });
 }
 
 #[test]

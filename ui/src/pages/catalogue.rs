@@ -55,7 +55,7 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
             && (provider.is_empty() || self::provider(offer) == provider)
     });
     all.sort_by_cached_key(|offer| title(offer).to_lowercase());
-    let (count, from) = (all.len(), input.get("from").parse().unwrap_or(0_usize));
+    let (count, from) = (all.len(), search::first_row(input));
     let row = |offer: &Rc<Resource>| {
         let provider = provider(offer);
         vec![

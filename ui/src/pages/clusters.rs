@@ -10,19 +10,22 @@ use verbund_config::files;
 use verbund_keys::Passphrase;
 use verbund_model::ClusterName;
 use verbund_model::resource::{
-    Cluster, ClusterStanding, Confidentiality, EvidenceSubject, Lease, Network, Operator, Placement, Schutzbedarf,
-    Site, Stage, Zone,
+    Cluster, Confidentiality, EvidenceSubject, Lease, Network, Operator, Placement, Schutzbedarf, Site, Stage, Zone,
 };
 use verbund_model::view::Kind;
 use verbund_operations::cluster::{self, Description, Facts, New};
 use verbund_operations::values::coordinates;
 use verbund_operations::{changes, placing};
-use verbund_texts::{local, t};
+use verbund_texts::{listed, local, t};
 use verbund_view::clusters::facts as cluster_facts;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
-use crate::parts::clusters::{former_site, switch};
+use crate::pages::drain;
+use crate::parts::capacity::Reserved;
+use crate::parts::clusters::{former_site, state};
+use crate::parts::me::Me;
+use crate::parts::terms::{self, choice, chosen, options};
 use crate::parts::{documents, evidence, facts, failed, path, section, sites};
 use crate::server::input::Input;
 
@@ -41,40 +44,43 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     there.rows.truncate(SHOWN);
     let mut here = vec![Block::Table(there)];
     if more > 0 {
-        let all = format!("/resources/placements?q={}", verbund_client::escape(name));
+        let all = format!("/workloads?q={}", verbund_client::escape(name));
         here.push(Block::Links(vec![Cell::link(t!("page-more", count = more), all)]));
     }
-    let site = cluster.site.to_string();
-    let links = vec![
-        Cell::link(t!("page-site", site = site.as_str()), path("/sites", &site)),
-        Cell::link(t!("page-change-this"), documents::editing(Kind::Cluster, name)),
-        Cell::link(t!("page-as-document"), path("/resources/clusters", name)),
-    ];
+    let site = cluster.site.as_str();
+    let is_mine = ui.live.one_typed::<Site>(Kind::Site, site).is_some_and(|site| Me::of(ui).operates(&site));
+    let mut links = vec![Cell::link(t!("page-site", site = site), path("/sites", site))];
+    links.extend(is_mine.then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Cluster, name))));
+    links.push(Cell::link(t!("page-as-document"), path("/resources/clusters", name)));
     let is_about = |subject: &EvidenceSubject| *subject == EvidenceSubject::Cluster(cluster.name.clone());
     let former = former_site(ui, &cluster);
     let silences = sites::silences(ui);
     let mut what = cluster_facts(&cluster, held.as_deref(), &silences);
-    if former.is_some() {
-        // The current state of the cluster is unknown.
-        what.retain(|name| name != t!("column-standing") && name != t!("column-state"));
-    }
-    let mut sections = vec![
-        section("facts", t!("page-facts"), vec![facts(what)]),
-        section("there", t!("page-runs-here"), here),
-        section("evidence", t!("kind-evidence"), vec![Block::Table(evidence::evidence(ui, is_about))]),
+    // The page shows the state above, and that of a former member is unknown.
+    what.retain(|name| name != t!("column-standing") && name != t!("column-state"));
+    let about = vec![
+        Block::Facts(vec![
+            (t!("column-state"), state(ui, &cluster, &silences)),
+            (t!("page-approved"), terms::approved(&cluster.spec).into()),
+        ]),
+        Block::Details(t!("page-technical"), vec![facts(what)]),
     ];
-    if former.is_none() {
-        sections.insert(2, maintenance(&cluster));
-    }
-    sections.extend(is_empty.then(|| removal(name)));
+    let mut sections = vec![
+        section("facts", t!("page-facts"), about),
+        section("capacity", t!("page-capacity"), vec![Reserved::read(ui).usage([&*cluster]).all()]),
+    ];
+    sections.extend(former.is_none().then(|| drain::maintenance(ui, &cluster, is_mine)));
+    sections.push(section("there", t!("page-runs-here"), here));
+    sections.push(section("evidence", t!("kind-evidence"), vec![Block::Table(evidence::evidence(ui, is_about))]));
+    sections.extend((is_empty && is_mine).then(|| removal(name)));
     sections.push(section("more", t!("page-more-about"), vec![Block::Links(links)]));
-    let told = |standing| Block::Alert {
-        tone: Tone::Info,
-        title: t!("page-site-former", standing = standing),
-        lines: Vec::new(),
-    };
-    let lead = former.map(told).into_iter().collect();
-    Some(Page { title: t!("page-cluster", cluster = name), lead, sections, ..Page::default() })
+    let lead = former.map(|standing| Block::alert(Tone::Info, t!("page-site-former", standing = standing)));
+    Some(Page {
+        title: t!("page-cluster", cluster = name),
+        lead: lead.into_iter().collect(),
+        sections,
+        ..Page::default()
+    })
 }
 
 fn runs(ui: &WebUi, cluster: &ClusterName) -> Table {
@@ -98,19 +104,15 @@ fn runs(ui: &WebUi, cluster: &ClusterName) -> Table {
     }
 }
 
-/// Returns the form that starts or ends maintenance. During maintenance, no new workloads are placed on the cluster.
-fn maintenance(cluster: &Cluster) -> Section {
-    let is_on = cluster.standing == ClusterStanding::Cordoned;
-    let text = if is_on { t!("page-maintenance-is-on") } else { t!("page-maintenance-text") };
-    let form = switch(path("/clusters", cluster.name.as_str()) + "/maintenance", !is_on);
-    section("maintenance", t!("page-maintenance"), vec![Block::Text(text), form])
-}
-
 /// Stops or resumes the placement of new workloads on clusters.
 pub async fn cordon(ui: &WebUi, clusters: Vec<ClusterName>, cordoned: bool) -> Result<(), Failure> {
-    let changes = clusters.into_iter().map(|name| changes::cordon(name, cordoned)).collect();
-    let results = ui.client.write_all(changes).await?;
-    results.into_iter().collect::<Result<Vec<_>, _>>().map(drop)
+    let (count, names) = (clusters.len(), listed(&clusters));
+    let done = if cordoned {
+        t!("page-maintenance-began", count = count, clusters = names)
+    } else {
+        t!("page-maintenance-ended", clusters = names)
+    };
+    ui.write_all(clusters.into_iter().map(|name| changes::cordon(name, cordoned)).collect(), done).await
 }
 
 pub fn of_site(ui: &WebUi, site: &str) -> Vec<ClusterName> {
@@ -176,23 +178,6 @@ fn form(site: &Site, input: &Input, lead: Vec<Block>) -> Page {
     let blocks = vec![Block::Text(t!("page-add-cluster-text")), form];
     let title = t!("page-add-cluster-at", site = site.name.to_string());
     Page { title, lead, sections: vec![section("add", t!("page-add-cluster"), blocks)], ..Page::default() }
-}
-
-/// Returns the terms of the Rahmenwerk as options, with their names in the current language.
-fn options<T: Copy + ToString>(kind: &str, all: &[T]) -> Vec<(String, String)> {
-    let text = |word: &T| verbund_texts::text(&format!("{kind}-{}", word.to_string()), &[]);
-    all.iter().map(|word| (word.to_string(), text(word))).collect()
-}
-
-fn choice<T: Copy + ToString>(name: &'static str, label: String, all: &[T], usual: T, input: &Input) -> Field {
-    let value =
-        Some(input.get(name)).filter(|value| !value.is_empty()).map_or_else(|| usual.to_string(), str::to_owned);
-    Field::Choice { name, label, options: options(name, all), value }
-}
-
-fn chosen<T: Copy + ToString>(input: &Input, name: &str, all: &[T]) -> Result<T, Failure> {
-    let found = all.iter().find(|word| word.to_string() == input.get(name)).copied();
-    found.ok_or_else(|| Failure::usage(t!("page-not-chosen", field = name)))
 }
 
 /// Registers a cluster as `verbund cluster add` does. If that fails, returns the form with the error and the entered values.
@@ -262,7 +247,7 @@ async fn register(ui: &WebUi, site: &Site, input: &Input) -> Result<Page, Failur
     let link = Cell::link(t!("page-cluster", cluster = name.to_string()), path("/clusters", name.as_str()));
     blocks.push(Block::Links(vec![link]));
     let title = t!("page-cluster-added", cluster = name.to_string());
-    let lead = vec![Block::Alert { tone: Tone::Good, title: title.clone(), lines: Vec::new() }];
+    let lead = vec![Block::alert(Tone::Good, title.clone())];
     Ok(Page { title, lead, sections: vec![section("next", t!("page-next"), blocks)], ..Page::default() })
 }
 

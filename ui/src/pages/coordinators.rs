@@ -117,7 +117,7 @@ pub async fn name(ui: &WebUi, form: &Input) -> Result<(), Failure> {
     let organisation = Some(form.get("organisation")).filter(|name| !name.is_empty()).map(str::parse).transpose()?;
     let (display_name, contact) = (form.get("name").to_owned(), form.get("contact").to_owned());
     let named = CoordinatorName { key: ui.key, display_name, organisation, contact };
-    ui.client.write_if(coordinators::name(named)).await?;
+    ui.write_if(coordinators::name(named)).await?;
     ui.live.hurry();
     Ok(())
 }
@@ -153,7 +153,7 @@ pub async fn replace(ui: &WebUi, form: &Input) -> Result<(), Failure> {
     form.sure()?;
     let (federation, keys) = replaced(ui, form)?;
     let action = Action::SetCoordinators { keys, threshold: federation.coordinators.threshold };
-    ui.client.write_if(change(t!("about-coordinators"), Command::Propose { action })).await?;
+    ui.write_if(change(t!("about-coordinators"), Command::Propose { action })).await?;
     ui.live.hurry();
     Ok(())
 }
@@ -167,7 +167,7 @@ pub async fn lost(ui: &WebUi, form: &Input) -> Result<(), Failure> {
         number.checked_sub(1).and_then(|at| all.get(at)).ok_or_else(|| coordinators::no_number(number, all.len()))?;
     let key = key_id(key);
     let command = Command::DeclareLost { keys: [key].into(), site: None };
-    ui.client.write_if(change(t!("about-lost", keys = key.0.short()), command)).await?;
+    ui.write_if(change(t!("about-lost", keys = key.0.short()), command)).await?;
     ui.live.hurry();
     Ok(())
 }

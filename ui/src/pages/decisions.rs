@@ -7,12 +7,13 @@ use verbund_client::from_resource;
 use verbund_model::resource::{Admission, ChangeTicket, Exception, Federation, Proposal};
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::{exception, proposal};
-use verbund_texts::{local_of, t};
+use verbund_texts::{local, local_of, t};
 use verbund_view::{proposals, sites};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Tone};
-use crate::parts::{coordinators, evidence, facts, heading, path, reviews, section};
+use crate::parts::me::Me;
+use crate::parts::{coordinators, decides, exceptions, facts, heading, path, reviews, section};
 
 /// Shows the request of a site to join. To approve it, the user enters a code that the site's operator reads out.
 pub fn admission(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
@@ -25,11 +26,11 @@ pub fn admission(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     let need = federation.coordinators.threshold;
     let (about, keys) = sites::request_tables(&admission)?;
     let state = match (&admission.admitted, &admission.refused) {
-        (Some(_), _) => alert(Tone::Good, t!("page-admitted", site = name.as_str())),
+        (Some(_), _) => Block::alert(Tone::Good, t!("page-admitted", site = name.as_str())),
         (None, Some(refused)) => {
-            alert(Tone::Bad, t!("page-refused", site = name.as_str(), reason = refused.reason.as_str()))
+            Block::alert(Tone::Bad, t!("page-refused", site = name.as_str(), reason = refused.reason.as_str()))
         }
-        (None, None) => alert(Tone::Info, t!("page-approvals", have = have, need = need)),
+        (None, None) => Block::alert(Tone::Info, t!("page-approvals", have = have, need = need)),
     };
     let mut sections = vec![section("who", t!("page-who"), vec![facts(about), invited(ui, &admission)])];
     if admission.admitted.is_none() && admission.refused.is_none() {
@@ -87,10 +88,6 @@ fn invited(ui: &WebUi, admission: &Admission) -> Block {
     Block::Facts(rows)
 }
 
-fn alert(tone: Tone, title: String) -> Block {
-    Block::Alert { tone, title, lines: Vec::new() }
-}
-
 /// Requests the current state of a proposal, so that users see their own approval at once. Without a quorum, returns the last
 /// known state.
 pub async fn proposed(ui: &WebUi, hash: &str) -> Result<Option<(Resource, Rc<Federation>)>, Failure> {
@@ -120,7 +117,7 @@ pub async fn proposal(
     let is_open = !proposal.done && proposal.coordinator_set_version == federation.coordinators.version;
     let mut lead = Vec::new();
     if is_open && proposal.approvals.contains(&ui.key) {
-        lead.push(alert(Tone::Info, t!("page-agreed-already")));
+        lead.push(Block::alert(Tone::Info, t!("page-agreed-already")));
     } else if is_open {
         let form = Form { action: format!("/proposals/{hash}/approve"), button: t!("page-approve"), ..Form::default() };
         sections.push(section("approve", t!("page-approve"), vec![Block::Form(form)]));
@@ -136,21 +133,22 @@ pub async fn proposal(
 pub fn exception(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let Some(resource) = ui.live.one(Kind::Exception, name) else { return Ok(None) };
     let exception: Exception = from_resource(&resource)?;
-    let (workload, until) = (exception.workload.to_string(), exception.until);
+    let workload = exception.workload.to_string();
     let rows = vec![
-        (t!("column-rule"), exception.rule.into()),
+        (t!("column-state"), exceptions::state(ui, &exception)),
+        (t!("column-rule"), exception.rule.as_str().into()),
         (t!("column-workload"), Cell::link(workload.as_str(), path("/workloads", &workload))),
-        (t!("column-reason"), exception.reason.into()),
-        (t!("column-until"), evidence::end(until)),
+        (t!("column-reason"), exception.reason.as_str().into()),
+        (t!("column-until"), local(exception.until).into()),
         (t!("column-approvals"), exception.approvals.len().to_string().into()),
     ];
     let mut sections = vec![section("what", t!("page-facts"), vec![Block::Facts(rows)])];
-    if exception::waiting(&resource)?.is_some() {
+    if exception::waiting(&resource)?.is_some() && decides(ui) && !exception.approvals.contains(&ui.key) {
         let action = path("/exceptions", name) + "/approve";
         let form = Form { action, button: t!("page-approve"), ..Form::default() };
         sections.push(section("approve", t!("page-approve"), vec![Block::Form(form)]));
     }
-    sections.extend(reviews::ending(ui, name, until));
+    sections.extend(exceptions::ending(ui, &exception));
     Ok(Some(Page { title: t!("page-exception", name = name), sections, ..Page::default() }))
 }
 
@@ -162,7 +160,7 @@ pub fn change(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let state = if change.closed { t!("page-change-closed") } else { t!("page-change-open") };
     let mut rows = vec![
         (t!("column-workload"), Cell::link(workload.as_str(), path("/workloads", &workload))),
-        (t!("page-what"), verbund_texts::happened(&change.description).into()),
+        (t!("page-what"), reviews::cause(ui, &change.description).into()),
         (t!("column-created"), local_of(&resource.metadata.created).into()),
         (t!("column-state"), state.into()),
     ];
@@ -170,7 +168,7 @@ pub fn change(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
         rows.push((t!("page-review"), change.review.into()));
     }
     let mut sections = vec![section("what", t!("page-facts"), vec![Block::Facts(rows)])];
-    if !change.closed {
+    if !change.closed && Me::of(ui).runs_workloads_of() == Some(&change.organisation) {
         let review = Field::Line {
             name: "review",
             label: t!("page-review"),

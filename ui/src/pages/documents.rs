@@ -8,15 +8,16 @@ use verbund_client::say;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::apply::{self, Applied, How, RequestedChanges, SecretsAmong};
 use verbund_operations::document::Origin;
-use verbund_operations::placing;
 use verbund_operations::plan::{Changed, Planned, changed, plan_one};
 use verbund_operations::volumes::{self, Without};
 use verbund_operations::yaml::text as yaml;
+use verbund_operations::{moves, placing};
 use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
-use crate::parts::{failed, path, section, workloads};
+use crate::pages::new_workload;
+use crate::parts::{facts, failed, path, section, workloads};
 use crate::server::input::Input;
 
 /// Fields that refer to other files. Only the command line reads these files, relative to the document.
@@ -76,18 +77,24 @@ fn read(text: &str) -> Result<(RequestedChanges, Vec<Other>), Failure> {
     Ok((RequestedChanges::read(documents.into_iter().map(Into::into).collect(), origin, &mut say)?, others))
 }
 
-/// Shows what applying the documents would change.
-pub async fn look(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
+/// Shows what applying the documents would change. Plain Kubernetes manifests lead to the form for a new workload.
+pub async fn look(ui: &WebUi, form: &Input) -> Page {
     let text = Some(form.get("file")).filter(|text| !text.is_empty()).unwrap_or_else(|| form.get("document"));
-    let title = t!("page-apply");
-    let (requested, others) = match read(text) {
-        Ok(read) => read,
-        // Keeps the text, so that the user can correct it.
-        Err(failure) => {
-            let lead = failed(&failure).lead;
-            return Ok(Page { title, lead, sections: vec![editor(text.to_owned())], ..Page::default() });
-        }
-    };
+    let is_manifest =
+        |one: &Value| one["apiVersion"].as_str().is_some_and(|version| !version.starts_with("verbund.de/"));
+    if apply::parse("", text).is_ok_and(|all| !all.is_empty() && all.iter().all(is_manifest)) {
+        return new_workload::form(ui, &Input::default(), text);
+    }
+    // Keeps the text, so that the user can correct it.
+    preview(ui, text).await.unwrap_or_else(|failure| {
+        let (lead, sections) = (failed(&failure).lead, vec![editor(text.to_owned())]);
+        Page { title: t!("page-apply"), lead, sections, ..Page::default() }
+    })
+}
+
+/// Returns the page with the changes that documents would cause, and the form that applies them.
+pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
+    let (requested, others) = read(text)?;
     requested.check(&ui.client).await?;
     let mut sections = Vec::new();
     let mut fields = vec![Field::Hidden("document", text.to_owned())];
@@ -97,9 +104,8 @@ pub async fn look(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
         let planned = plan_one(&ui.client, described, &SecretsAmong::default(), false, &mut say).await?;
         let without = Without::of(&planned.workload, planned.before.as_ref(), &planned.dry.plan.placement);
         empty |= without.is_some();
-        blocks.extend(workload(&planned));
-        let tone = Tone::Warning;
-        blocks.extend(without.map(|without| Block::Alert { tone, title: without.text(), lines: Vec::new() }));
+        blocks.extend(workload(&planned, ui.live.one(Kind::Workload, planned.workload.name.as_str()).is_none()));
+        blocks.extend(without.map(|without| Block::alert(Tone::Warning, without.text())));
     }
     for (kind, name, spec) in &others {
         let before = ui.live.one(*kind, name).map(|resource| resource.spec.clone());
@@ -112,7 +118,7 @@ pub async fn look(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     blocks.push(Block::Form(form));
     sections.push(section("would", t!("page-would-happen"), blocks));
     sections.push(editor(text.to_owned()));
-    Ok(Page { title, sections, ..Page::default() })
+    Ok(Page { title: t!("page-apply"), sections, ..Page::default() })
 }
 
 fn differences(name: String, all: &[Changed]) -> Table {
@@ -124,15 +130,20 @@ fn differences(name: String, all: &[Changed]) -> Table {
 }
 
 /// Shows what would change for a workload.
-fn workload(planned: &Planned) -> Vec<Block> {
+fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
     let name = planned.workload.name.to_string();
     let after = &planned.dry.plan.placement;
     let places = workloads::places(t!("page-runs"), planned.before.as_ref(), after);
     let waiting = after.waiting.as_ref().map(placing::waiting);
     let closed = planned.dry.closed.as_ref().map(verbund_errors::refusal);
-    let warnings = waiting.into_iter().chain(closed);
-    let warnings = warnings.map(|title| Block::Alert { tone: Tone::Warning, title, lines: Vec::new() });
-    [Block::Table(differences(name, &planned.fields)), Block::Table(places)].into_iter().chain(warnings).collect()
+    let warnings = waiting.into_iter().chain(closed).chain(moves::lacks_standby(&planned.workload, after));
+    let warnings = warnings.map(|title| Block::alert(Tone::Warning, title));
+    let what = if is_new {
+        facts(verbund_view::workloads::facts(&planned.workload, None))
+    } else {
+        Block::Table(differences(name, &planned.fields))
+    };
+    [what, Block::Table(places)].into_iter().chain(warnings).collect()
 }
 
 /// Applies the documents and shows the results.

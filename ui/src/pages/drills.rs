@@ -25,17 +25,13 @@ pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let placement: Option<Placement> =
         ui.live.one(Kind::Placement, name).map(|resource| from_resource(&resource)).transpose()?;
     let shown = ui.live.drills.of(name, |drill| (state(drill), result(name, drill)));
-    let none = || (alert(Tone::Info, t!("page-drill-none")), vec![begin(name)]);
+    let none = || (Block::alert(Tone::Info, t!("page-drill-none")), vec![begin(name)]);
     let (state, mut sections) = shown.unwrap_or_else(none);
     sections.push(workloads::runs(ui, placement.as_ref()));
     sections.push(section("past", t!("page-drills"), vec![Block::Table(past(ui, name))]));
     let lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name))]), state];
     let title = t!("page-move-title", what = t!("page-drill"), workload = name);
     Ok(Some(Page { title, lead, sections, ..Page::default() }))
-}
-
-fn alert(tone: Tone, title: String) -> Block {
-    Block::Alert { tone, title, lines: Vec::new() }
 }
 
 fn begin(name: &str) -> Section {
@@ -47,13 +43,13 @@ fn begin(name: &str) -> Section {
 fn state(drill: &Drill) -> Block {
     let report = &drill.report;
     match report.within_rto {
-        _ if drill.runs => alert(Tone::Info, t!("page-drill-runs")),
+        _ if drill.runs => Block::alert(Tone::Info, t!("page-drill-runs")),
         _ if !report.finished => {
             let waits = report.seen.last().and_then(|seen| seen.waiting.as_ref()).map(placing::waiting);
-            alert(Tone::Bad, t!("page-drill-stuck", why = waits.unwrap_or_default()))
+            Block::alert(Tone::Bad, t!("page-drill-stuck", why = waits.unwrap_or_default()))
         }
-        Some(false) => alert(Tone::Bad, t!("page-drill-late")),
-        Some(true) | None => alert(Tone::Good, t!("page-drill-good")),
+        Some(false) => Block::alert(Tone::Bad, t!("page-drill-late")),
+        Some(true) | None => Block::alert(Tone::Good, t!("page-drill-good")),
     }
 }
 

@@ -25,7 +25,7 @@ use verbund_view::{directives, report};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Table, Tone};
-use crate::pages::Done;
+use crate::pages::{Done, hand_over};
 use crate::parts::exclusion::consequences;
 use crate::parts::{coordinators, decides, facts, heading, listing, path, section, status, tasks};
 use crate::server::input::Input;
@@ -122,7 +122,7 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     let mut page = to_sign(ui, &drawn.directive, &signed, Some((&drawn.impact, &unchanged)))?;
     if let Some(site) = asked {
         let title = t!("directive-asked-itself", site = site.to_string());
-        page.lead.push(Block::Alert { tone: Tone::Warning, title, lines: Vec::new() });
+        page.lead.push(Block::alert(Tone::Warning, title));
     }
     // Shows pending exclusions. If two coordinators prepare the same one, each waits for the other.
     page.lead.extend(crate::parts::status::urgent(&Waiting::read(&ui.live).await));
@@ -156,7 +156,7 @@ pub async fn second(ui: &WebUi, text: &str) -> Result<Page, Failure> {
     let Outlook { impact, unchanged, warnings } = outlook(&ui.client, &directive).await;
     impact.as_ref().map_or(Ok(()), |impact| check(&directive, impact))?;
     let mut page = to_sign(ui, &directive, &signed, impact.as_ref().map(|impact| (impact, &unchanged)))?;
-    page.lead.extend(warnings.into_iter().map(|title| Block::Alert { tone: Tone::Warning, title, lines: Vec::new() }));
+    page.lead.extend(warnings.into_iter().map(|title| Block::alert(Tone::Warning, title)));
     Ok(page)
 }
 
@@ -237,12 +237,12 @@ pub async fn sign(ui: &WebUi, text: &str, file_only: bool) -> Result<Done, Failu
         return Ok(Done::Redirect(path("/proposals", &hash.to_string())));
     }
     let proposed = if is_first { Some(propose(&ui.client, &signed).await) } else { None };
-    let mut lead = vec![Block::Alert { tone: Tone::Good, title: t!("page-has-signed-now"), lines: Vec::new() }];
+    let mut lead = vec![Block::alert(Tone::Good, t!("page-has-signed-now"))];
     match proposed {
         Some(Ok(proposal)) => return Ok(Done::Redirect(path("/proposals", &proposal.to_string()))),
         Some(Err(reason)) => {
             let title = t!("directive-not-proposed", reason = reason);
-            lead.push(Block::Alert { tone: Tone::Warning, title, lines: Vec::new() });
+            lead.push(Block::alert(Tone::Warning, title));
         }
         None => {}
     }
@@ -291,7 +291,7 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
         to_do.push(Block::Text(t!("page-report-text")));
         to_do.push(Block::Form(Form { action, fields, button, grave: false, asks: false }));
     }
-    let sections = vec![
+    let mut sections = vec![
         section("receipts", t!("page-receipts"), vec![Block::Table(receipts)]),
         section("to-do", t!("page-to-do"), to_do),
         section(
@@ -300,6 +300,7 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
             vec![facts(directives::facts(&directive, &view.signed, &coordinators::names(ui)))],
         ),
     ];
+    sections.splice(2..2, hand_over::orphans(ui));
     let title = match &directive.order {
         Order::Recover(_) => heading(&directive::act(&directive.order)),
         order => t!("page-is-excluded", who = report::whom(order)),

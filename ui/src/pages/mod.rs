@@ -1,37 +1,42 @@
 //! The page for each address.
 
+mod administration;
 mod catalogue;
 pub mod clusters;
 pub mod coordinators;
 pub mod decisions;
 pub mod documents;
+pub mod drain;
 pub mod drills;
 pub mod exclusion;
-mod logs;
+pub mod hand_over;
+pub mod logs;
+pub mod moves;
+pub mod new_workload;
 mod overview;
 pub mod people;
 pub mod proofs;
 pub mod record;
 mod resources;
+mod search;
 pub mod secrets;
 pub mod signing;
 mod sites;
 pub mod tasks;
+pub mod todo;
+mod workload_list;
 pub mod workloads;
 
-use futures::FutureExt as _;
 use verbund_client::failure::Failure;
-use verbund_client::{from_resource, now};
+use verbund_client::from_resource;
 use verbund_model::resource::Proposal;
 use verbund_operations::directive;
-use verbund_operations::status::Waiting;
-use verbund_texts::{age, local, t};
+use verbund_texts::t;
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Frame, Page, Source, Tab, Tone};
-use crate::parts::{self, failed};
+use crate::html::{Block, Cell, Page};
+use crate::parts::failed;
 use crate::server::input::Input;
-use crate::server::live::STALE_MS;
 
 /// The response to a submitted form.
 pub enum Done {
@@ -45,31 +50,21 @@ pub enum Done {
 
 /// Returns the page at a path; `None` if there is none.
 pub async fn page(ui: &WebUi, path: &str, input: &Input) -> Result<Option<Page>, Failure> {
-    let mut page = content(ui, path, input).await?;
-    if let Some(page) = &mut page {
-        page.lead.splice(0..0, no_contact(ui));
-    }
-    Ok(page)
-}
-
-/// Warns that no site has answered for a while, so everything on the page may be out of date.
-fn no_contact(ui: &WebUi) -> Option<Block> {
-    let last = ui.live.last_status().filter(|last| now().saturating_sub(last.at) > STALE_MS)?;
-    let (site, since) = (last.status.site.to_string(), local(last.at));
-    let lines = ui.live.update_error().into_iter().map(Cell::from).collect();
-    Some(Block::Alert { tone: Tone::Bad, title: t!("page-no-contact", site = site, since = since), lines })
-}
-
-async fn content(ui: &WebUi, path: &str, input: &Input) -> Result<Option<Page>, Failure> {
     let segments: Vec<String> = path.split('/').skip(1).map(decoded).collect();
     let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
     Ok(match segments.as_slice() {
         [""] => Some(overview::page(ui).await),
-        ["workloads"] => Some(workloads::list(ui, input)),
+        // Pages that are not updated ask for this one, which has only the frame.
+        ["messages"] => Some(Page::default()),
+        ["search"] => Some(search::page(ui, input)),
+        ["todo"] => Some(todo::page(ui).await),
+        ["administration"] => Some(administration::page()),
+        ["new"] => Some(new_workload::page(ui, input)),
+        ["workloads"] => Some(workload_list::page(ui, input).await?),
         ["workloads", name] => workloads::one(ui, name).await?,
-        ["workloads", name, "move"] => Some(workloads::asked(ui, name, input).await?),
+        ["workloads", name, "move"] => Some(moves::page(ui, name, input).await?),
         ["workloads", name, "drill"] => drills::page(ui, name)?,
-        ["workloads", name, "output"] => Some(logs::page(ui, name).await?),
+        ["workloads", name, "output"] => Some(logs::page(ui, name, input).await?),
         ["workloads", name, "secrets"] => Some(secrets::page(ui, name).await?),
         ["changes", name] => decisions::change(ui, name)?,
         ["coordinators"] => Some(coordinators::page(ui)),
@@ -77,6 +72,7 @@ async fn content(ui: &WebUi, path: &str, input: &Input) -> Result<Option<Page>, 
         ["sites", name] => sites::one(ui, name),
         ["sites", name, "add-cluster"] => clusters::adding(ui, name),
         ["clusters", name] => clusters::one(ui, name),
+        ["clusters", name, "drain"] => Some(drain::page(ui, &name.parse()?).await?),
         ["admissions", hash] => decisions::admission(ui, hash)?,
         ["proposals", hash] => proposal(ui, hash).await?,
         ["exceptions", name] => decisions::exception(ui, name)?,
@@ -116,58 +112,6 @@ fn decoded(segment: &str) -> String {
     // In a path, a plus stands for itself; in a query, it would be a space.
     let query = segment.replace('+', "%2B");
     form_urlencoded::parse(query.as_bytes()).next().map(|(name, _)| name.into_owned()).unwrap_or_default()
-}
-
-/// Returns the navigation entry to which a page belongs.
-fn area(path: &str) -> &'static str {
-    match path.split(['/', '?']).nth(1).unwrap_or_default() {
-        "workloads" | "apply" | "changes" => "/workloads",
-        "sites" | "clusters" => "/sites",
-        "people" => "/people",
-        "evidence" | "exceptions" => "/evidence",
-        "catalogue" => "/catalogue",
-        "exclusion" | "directives" | "coordinators" | "tasks" => "/exclusion",
-        "record" => "/record",
-        "resources" => "/resources",
-        _ => "/",
-    }
-}
-
-/// Returns the header, navigation and footer of a page.
-pub fn frame(ui: &WebUi, path: &str) -> Frame {
-    let last = ui.live.last_status();
-    let area = area(path);
-    let tab = |text, href, count| Tab { text, href, count, here: href == area };
-    // Reading the live state never waits.
-    let waits = Waiting::read(&ui.live).now_or_never().map_or(0, |waiting| waiting.count());
-    let tabs = vec![
-        tab(t!("page-overview"), "/", waits),
-        tab(t!("page-workloads"), "/workloads", 0),
-        tab(t!("page-sites"), "/sites", 0),
-        tab(t!("page-people"), "/people", 0),
-        tab(t!("page-proofs"), "/evidence", 0),
-        tab(t!("kind-catalogue"), "/catalogue", 0),
-        tab(t!("page-exclusion"), "/exclusion", 0),
-        tab(t!("page-record"), "/record", 0),
-        tab(t!("page-resources"), "/resources", 0),
-    ];
-    let source = last.as_ref().map(|last| {
-        let old = now().saturating_sub(last.at);
-        let (site, at) = (last.status.site.to_string(), local(last.at));
-        match ui.live.update_error() {
-            Some(reason) => Source {
-                text: t!("page-source-trouble", site = site, at = at, age = age(old), reason = reason),
-                stale: true,
-            },
-            None => Source { text: t!("page-source", site = site, at = at), stale: old > STALE_MS },
-        }
-    });
-    let federation = last.map(|last| last.status.federation.name.to_string()).unwrap_or_default();
-    let person = match parts::coordinators::own_name(ui) {
-        Some(name) => format!("{} · {name}", ui.context),
-        None => ui.context.clone(),
-    };
-    Frame { federation, person, tabs, path: path.to_owned(), source }
 }
 
 /// Returns the error page for a submitted form, with a link back to the form.

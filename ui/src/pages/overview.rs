@@ -1,24 +1,25 @@
-//! The overview: first whether everything is all right, then what waits for somebody, the sites, the effects of losing a site,
-//! and what expires soon.
+//! The overview: first whether everything is all right, then what concerns the user, then the whole federation.
 
 use verbund_api::Status;
 use verbund_client::exit::Exit;
-use verbund_client::now;
 use verbund_machine::planner::SiteLoss;
-use verbund_model::resource::{Evidence, EvidenceSubject, Exception, Millis, Site};
+use verbund_model::resource::{ChangeTicket, Site, Workload};
 use verbund_model::view::Kind;
-use verbund_operations::status::{StatusIssue, Waiting, Waits, assess, is_excluded, stops_writes, to_prove, verdict};
-use verbund_operations::upgrade;
-use verbund_texts::{local, local_of, t};
+use verbund_model::{SiteName, WorkloadName};
+use verbund_operations::status::{StatusIssue, assess, stops_writes, to_prove, verdict};
+use verbund_texts::{listed, local_of, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Page, Section, Table, Tone};
+use crate::parts::me::Me;
 use crate::parts::status::{line, urgent};
-use crate::parts::{SOON_MS, path, section, sites};
-use crate::server::live::STALE_MS;
+use crate::parts::waiting::ToDo;
+use crate::parts::{clusters, exceptions, health, path, reviews, section, sites};
 
-/// The number of issues shown. Others are only counted.
-const SHOWN: usize = 12;
+/// The number of issues shown at first. Others are folded.
+const SHOWN: usize = 8;
+/// The number of changes shown.
+const RECENT: usize = 10;
 
 pub async fn page(ui: &WebUi) -> Page {
     let title = t!("page-overview");
@@ -29,68 +30,84 @@ pub async fn page(ui: &WebUi) -> Page {
     };
     let mut issues = assess(&ui.live, &last.status, &ui.live.others()).await;
     issues.splice(0..0, to_prove(&last.status, Some(ui.key)));
-    let upgrade = ui.live.formats().as_ref().and_then(upgrade::waits);
-    let waiting = if is_excluded(&last.status) {
-        Waiting::default()
-    } else {
-        Waiting { upgrade, ..Waiting::read(&ui.live).await }
+    let (to_do, me, all_losses) = (ToDo::read(ui).await, Me::of(ui), ui.live.losses());
+    let mut lead: Vec<Block> = urgent(&to_do.waiting).into_iter().collect();
+    // Nothing is known to be all right while an exclusion waits for signatures, the state is old, or it has not arrived.
+    if !ui.live.is_old() && ui.live.is_known() && (lead.is_empty() || !issues.is_empty()) {
+        lead.extend(answer(&issues, &all_losses));
+    }
+    let is_mine = |name: &WorkloadName| {
+        let workload = ui.live.one_typed::<Workload>(Kind::Workload, name.as_str());
+        workload.is_some_and(|workload| me.runs_workloads_of() == Some(&workload.organisation))
     };
-    let mut sections = waits(&waiting, crate::parts::decides(ui));
+    lead.extend(exceptions::rejected(ui, is_mine));
+    let mut sections = to_do.sections();
+    sections.extend(own_workloads(ui, &me).await);
+    sections.extend(own_clusters(ui, &me));
     sections.push(sites::everywhere(ui, &last.status));
-    sections.extend(losses(&ui.live.losses(), &last.status));
-    sections.push(endings(ui));
-    // If an exclusion waits for signatures, not everything is all right.
-    let urgent = urgent(&waiting);
-    let is_answered = issues.is_empty() && urgent.is_some();
-    // An old status does not show whether everything is all right. An alert above points that out.
-    let is_old = now().saturating_sub(last.at) > STALE_MS;
-    let lead = urgent.into_iter().chain((!is_answered && !is_old).then(|| answer(&issues))).collect();
+    sections.extend(losses(&all_losses, &last.status));
+    sections.extend(activity(ui));
     Page { title, lead, sections, ..Page::default() }
 }
 
-/// Returns whether everything is all right, with the first issues.
-fn answer(issues: &[StatusIssue]) -> Block {
+/// Returns whether everything is all right, with the issues. It is not if the loss of a site would stop workloads.
+fn answer(issues: &[StatusIssue], losses: &[SiteLoss]) -> Vec<Block> {
+    let needed: Vec<&SiteName> = losses.iter().filter(|loss| !loss.can_be_lost).map(|loss| &loss.site).collect();
     let (tone, title) = match verdict(issues) {
-        Exit::Ok => (Tone::Good, t!("status-good")),
+        Exit::Ok if needed.is_empty() => (Tone::Good, t!("status-good")),
+        Exit::Ok => (Tone::Warning, t!("page-runs-without-reserve")),
         Exit::Warnings => (Tone::Warning, t!("status-warnings")),
         _ => (Tone::Bad, t!("status-bad")),
     };
-    let mut lines: Vec<Cell> = issues.iter().take(SHOWN).map(line).collect();
-    if issues.len() > SHOWN {
-        lines.push(t!("page-more", count = issues.len() - SHOWN).into());
+    let mut issues: Vec<&StatusIssue> = issues.iter().collect();
+    // Workloads that are down are the greatest harm.
+    issues.sort_by_key(|issue| (!issue.bad, !issue.is_about_workloads));
+    let mut lines: Vec<Cell> = issues.into_iter().map(line).collect();
+    if !needed.is_empty() && tone != Tone::Bad {
+        lines.push(Cell::link(t!("page-sites-needed", sites = listed(needed)), "/#losses"));
     }
-    Block::Alert { tone, title, lines }
+    let rest = lines.split_off(lines.len().min(SHOWN));
+    let more = |lines: Vec<Cell>| {
+        let title = t!("page-more", count = lines.len());
+        Block::Details(title.clone(), vec![Block::Alert { tone: Tone::Warning, title, lines }])
+    };
+    [Block::Alert { tone, title, lines }].into_iter().chain((!rest.is_empty()).then(|| more(rest))).collect()
 }
 
-/// Lists what waits for the user, then what waits for others.
-fn waits(waiting: &Waiting, decides: bool) -> Vec<Section> {
-    let table = |caption: String, mine: bool| {
-        let rows = |what: fn() -> String, kind: &'static str, all: &[Waits]| {
-            let row = |one: &Waits| {
-                let what = if one.urgent { Cell::marked(Tone::Bad, t!("page-exclusion")) } else { what().into() };
-                vec![what.to(path(kind, &one.name)), one.text.clone().into(), local_of(&one.since).into()]
-            };
-            all.iter().filter(|one| one.mine == mine).map(row).collect::<Vec<_>>()
-        };
-        let upgrade = waiting.upgrade.iter().filter(|_| decides == mine).map(|text| {
-            vec![Cell::link(t!("status-upgrade"), "/coordinators#upgrade"), text.clone().into(), "-".into()]
-        });
-        let rows = rows(|| t!("status-proposal"), "/proposals", &waiting.proposals)
-            .into_iter()
-            .chain(rows(|| t!("status-admission"), "/admissions", &waiting.sites))
-            .chain(rows(|| t!("status-exception"), "/exceptions", &waiting.exceptions))
-            .chain(rows(|| t!("status-evidence"), "/evidence", &waiting.evidence))
-            .chain(rows(|| t!("status-task"), "/tasks", &waiting.tasks))
-            .chain(upgrade);
-        let head = vec![t!("page-what"), t!("page-state"), t!("column-since")];
-        Table { caption, head, rows: rows.collect(), empty: t!("page-nothing-waits") }
-    };
-    let (mine, others) = (table(t!("page-waiting"), true), table(t!("page-waiting-others"), false));
-    let mut sections = vec![section("waiting", t!("page-waiting"), vec![Block::Table(mine)])];
-    if !others.rows.is_empty() {
-        sections.push(section("waiting-others", t!("page-waiting-others"), vec![Block::Table(others)]));
-    }
-    sections
+/// Counts the workloads that the user runs, by state.
+async fn own_workloads(ui: &WebUi, me: &Me) -> Option<Section> {
+    let organisation = me.runs_workloads_of()?;
+    let mut all = health::all(ui).await.ok()?;
+    all.retain(|one| one.workload.organisation == *organisation);
+    let mut links = health::counts(&all, &format!("/workloads?org={organisation}&"));
+    links.push(Cell::link(t!("page-new-workload"), "/new"));
+    Some(section("own-workloads", t!("page-own-workloads"), vec![Block::Links(links)]))
+}
+
+/// Lists the clusters that the user operates, those with a problem first.
+fn own_clusters(ui: &WebUi, me: &Me) -> Option<Section> {
+    let mut own = ui.live.typed::<Site>(Kind::Site);
+    own.retain(|site| me.operates(site));
+    let first = own.first()?;
+    let mut table = clusters::table(ui, |name| own.iter().any(|site| site.name == *name));
+    table.rows.truncate(SHOWN);
+    let site = Cell::link(t!("page-site", site = first.name.as_str()), path("/sites", first.name.as_str()));
+    Some(section("own-clusters", t!("page-own-clusters"), vec![Block::Table(table), Block::Links(vec![site])]))
+}
+
+/// Lists the latest changes of workloads.
+fn activity(ui: &WebUi) -> Option<Section> {
+    let mut all = ui.live.every(Kind::Change);
+    all.sort_by(|one, other| other.metadata.created.cmp(&one.metadata.created));
+    let rows = all.iter().take(RECENT).filter_map(|one| {
+        let change = ui.live.one_typed::<ChangeTicket>(Kind::Change, &one.metadata.name)?;
+        let name = change.workload.as_str();
+        let what = reviews::cause(ui, &change.description);
+        Some(vec![Cell::link(name, path("/workloads", name)), what.into(), local_of(&one.metadata.created).into()])
+    });
+    let head = vec![t!("column-workload"), t!("page-what"), t!("column-time")];
+    let table = Table { caption: t!("page-activity"), head, rows: rows.collect(), ..Table::default() };
+    (!all.is_empty()).then(|| section("activity", t!("page-activity"), vec![Block::Table(table)]))
 }
 
 /// Shows what the loss of each site would mean.
@@ -119,50 +136,4 @@ fn losses(all: &[SiteLoss], status: &Status) -> Option<Section> {
         empty: String::new(),
     };
     (!all.is_empty()).then(|| section("losses", t!("page-losses"), vec![Block::Table(table)]))
-}
-
-/// Lists what expires soon or has expired.
-fn endings(ui: &WebUi) -> Section {
-    let now = now();
-    let mut all: Vec<(Millis, String, Cell)> = Vec::new();
-    for one in ui.live.typed::<Evidence>(Kind::Evidence) {
-        let subject = match &one.subject {
-            EvidenceSubject::Site(site) => site.to_string(),
-            EvidenceSubject::Cluster(cluster) => cluster.to_string(),
-        };
-        let link = Cell::link(one.name.to_string(), path("/evidence", one.name.as_str()));
-        all.push((one.valid_until, t!("page-ends-evidence", subject = subject), link));
-    }
-    for one in ui.live.typed::<Exception>(Kind::Exception) {
-        let link = Cell::link(one.name.to_string(), path("/exceptions", one.name.as_str()));
-        all.push((one.until, t!("page-ends-exception", workload = one.workload.to_string()), link));
-    }
-    for site in ui.live.typed::<Site>(Kind::Site).iter().filter(|site| site.standing.is_member()) {
-        let ends = site.anchors.iter().filter_map(|der| verbund_identity::CaCertificate::from_der(&der.0).ok());
-        // An older anchor may expire once there is a newer one.
-        if let Some(end) = ends.filter_map(|anchor| u64::try_from(anchor.not_after).ok()).max() {
-            let link = Cell::link(site.name.to_string(), path("/sites", site.name.as_str()));
-            all.push((end.saturating_mul(1000), t!("page-ends-anchor"), link));
-        }
-    }
-    if let Some(last) = ui.live.last_status() {
-        for (number, life) in (1_usize..).zip(&last.status.coordinators.keys) {
-            let link = Cell::link(t!("page-coordinator", number = number), "/coordinators");
-            all.push((life.expires, t!("page-ends-coordinator"), link));
-        }
-    }
-    all.retain(|(end, ..)| *end < now.saturating_add(SOON_MS));
-    all.sort_by_key(|(end, ..)| *end);
-    let row = |(end, what, link): (Millis, String, Cell)| {
-        let at =
-            if end <= now { Cell::marked(Tone::Bad, t!("page-ended", at = local(end))) } else { local(end).into() };
-        vec![link, what.into(), at]
-    };
-    let table = Table {
-        caption: t!("page-ending"),
-        head: vec![t!("column-name"), t!("page-what"), t!("column-until")],
-        rows: all.into_iter().map(row).collect(),
-        empty: t!("page-nothing-ends"),
-    };
-    section("ending", t!("page-ending"), vec![Block::Table(table)])
 }

@@ -284,12 +284,12 @@ pub async fn invite(ui: &WebUi, organisation: &str, form: &Input) -> Result<Page
     let roles: Vec<UserRole> = form.all("role").map(user_role).collect::<Result<_, _>>().map_err(Failure::usage)?;
     let name = format!("{organisation}.{user}");
     let create = Command::CreateUser { organisation: organisation.clone(), user: user.clone(), key };
-    ui.client.write(t!("about-create-user", name = name.as_str()), create).await?;
+    ui.write(t!("about-create-user", name = name.as_str()), create).await?;
     let mut failed = None;
     for role in roles {
         let (organisation, user) = (organisation.clone(), user.clone());
         // The user exists now. So the page reports this error in addition to the success.
-        failed = failed.or(ui.client.write_if(bind_role(organisation, user, role, BTreeSet::new())).await.err());
+        failed = failed.or(ui.write_if(bind_role(organisation, user, role, BTreeSet::new())).await.err());
     }
     let context = ui.client.context();
     let address = context.addresses.iter().map(|one| format!(" --address {}", one.authority())).collect::<String>();
@@ -297,7 +297,7 @@ pub async fn invite(ui: &WebUi, organisation: &str, form: &Input) -> Result<Page
     let add =
         format!("verbund context add {user}{address} --federation {federation} --pin {pin} --key file:{user}.key");
     let title = t!("page-invited", user = user.to_string());
-    let mut lead = vec![Block::Alert { tone: Tone::Good, title: title.clone(), lines: Vec::new() }];
+    let mut lead = vec![Block::alert(Tone::Good, title.clone())];
     lead.extend(failed.iter().flat_map(|failure| crate::parts::failed(failure).lead));
     let to = path(&path("/people", organisation.as_str()), user.as_str());
     let blocks = vec![
@@ -318,7 +318,7 @@ pub async fn change(ui: &WebUi, organisation: &str, user: &str, step: &str, form
     let (about, command) = match step {
         "bind" => {
             let sites: Result<BTreeSet<SiteName>, _> = form.all("site").map(str::parse).collect();
-            ui.client.write_if(bind_role(organisation, user, role()?, sites?)).await?;
+            ui.write_if(bind_role(organisation, user, role()?, sites?)).await?;
             return Ok(here);
         }
         "unbind" => (t!("about-unbind-role", name = name), Command::UnbindRole { organisation, user, role: role()? }),
@@ -334,11 +334,11 @@ pub async fn change(ui: &WebUi, organisation: &str, user: &str, step: &str, form
         "delete" => {
             form.sure()?;
             let command = Command::DeleteUser { organisation, user };
-            ui.client.write(t!("about-delete-user", name = name), command).await?;
+            ui.write(t!("about-delete-user", name = name), command).await?;
             return Ok(above);
         }
         _ => return Err(Failure::new(t!("page-gone")).remedy(t!("page-gone-remedy"))),
     };
-    ui.client.write(about, command).await?;
+    ui.write(about, command).await?;
     Ok(here)
 }

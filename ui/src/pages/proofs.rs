@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use verbund_client::failure::Failure;
-use verbund_client::now;
 use verbund_machine::planner::{EXCEPTION_APPROVALS, GEOREDUNDANCY};
 use verbund_model::resource::{Cluster, Evidence, EvidenceKind, EvidenceSubject, Exception, Site, Workload};
 use verbund_model::view::Kind;
@@ -17,6 +16,7 @@ use crate::html::{Block, Cell, Field, Form, Page, Table, Tone};
 use crate::parts::evidence::{end, evidence, subject};
 use crate::parts::{line, path, reviews, section};
 use crate::server::input::Input;
+use crate::server::rejections::is_rejected;
 
 /// Lists all evidence and exceptions, expired ones first.
 pub fn list(ui: &WebUi) -> Page {
@@ -33,20 +33,13 @@ fn exceptions(ui: &WebUi) -> Table {
     let mut all = ui.live.typed::<Exception>(Kind::Exception);
     all.sort_by_key(|one| one.until);
     let row = |one: &Rc<Exception>| {
-        let (name, workload, have) = (one.name.to_string(), one.workload.to_string(), one.approvals.len());
-        let state = match have {
-            _ if one.until <= now() => t!("page-exception-over").into(),
-            have if have < EXCEPTION_APPROVALS => {
-                Cell::marked(Tone::Info, t!("page-approvals", have = have, need = EXCEPTION_APPROVALS))
-            }
-            _ => Cell::marked(Tone::Good, t!("page-exception-holds")),
-        };
+        let (name, workload) = (one.name.to_string(), one.workload.to_string());
         vec![
             Cell::link(name.as_str(), path("/exceptions", &name)),
             Cell::link(workload.as_str(), path("/workloads", &workload)),
             one.rule.clone().into(),
-            state,
-            end(one.until),
+            crate::parts::exceptions::state(ui, one),
+            if is_rejected(ui, one) { "-".into() } else { end(one.until) },
         ]
     };
     Table {
@@ -166,7 +159,7 @@ pub async fn register(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         document: form.digest("document").ok_or_else(|| Failure::usage(t!("page-no-document")))?,
         valid_until: form.get("until").parse::<Until>().map_err(Failure::usage)?.0,
     };
-    ui.client.write(format!("evidence/{name}"), Command::ApplyEvidence { evidence }).await?;
+    ui.write(format!("evidence/{name}"), Command::ApplyEvidence { evidence }).await?;
     Ok(path("/evidence", name.as_str()))
 }
 
@@ -174,7 +167,7 @@ pub async fn register(ui: &WebUi, form: &Input) -> Result<String, Failure> {
 pub async fn withdraw(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
     let about = t!("about-delete", what = format!("evidence/{name}"));
-    ui.client.write(about, Command::DeleteEvidence { name: name.parse()? }).await?;
+    ui.write(about, Command::DeleteEvidence { name: name.parse()? }).await?;
     Ok("/evidence".to_owned())
 }
 
@@ -188,6 +181,6 @@ pub async fn ask(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         reason: form.get("reason").to_owned(),
         until: form.get("expires").parse::<Until>().map_err(Failure::usage)?.0,
     };
-    ui.client.write(t!("about-exception", name = name.as_str()), command).await?;
+    ui.write(t!("about-exception", name = name.as_str()), command).await?;
     Ok(path("/exceptions", &name))
 }

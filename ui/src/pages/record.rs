@@ -6,11 +6,8 @@ use verbund_texts::{local, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Table, Tone};
-use crate::parts::section;
+use crate::parts::{search, section};
 use crate::server::input::Input;
-
-/// The number of entries shown, the newest first. Users find older ones by choosing a period.
-const ROWS: usize = 200;
 
 /// The names of the search fields.
 const WORDS: [&str; 5] = ["from", "to", "author", "member", "act"];
@@ -42,11 +39,11 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         let author = entry.author.as_ref().map_or_else(|| "-".to_owned(), Author::shown);
         vec![local(entry.at).into(), author.into(), entry.told.clone().into(), outcome]
     };
-    let count = listing.items.len();
+    let (count, from) = (listing.items.len(), search::first_row(input));
     let table = Table {
         caption: t!("page-record"),
         head: vec![t!("column-time"), t!("column-author"), t!("column-what"), t!("column-outcome")],
-        rows: listing.items.iter().rev().take(ROWS).map(row).collect(),
+        rows: listing.items.iter().rev().skip(from).take(search::ROWS).map(row).collect(),
         empty: t!("audit-nothing"),
     };
     let line = |name: &'static str, label: String| Field::Line {
@@ -68,9 +65,7 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     let sites = listing.signed_by.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     let vouched = t!("page-vouched", ends = listing.head.index, sites = sites);
     let mut blocks = vec![Block::Table(table)];
-    if count > ROWS {
-        blocks.push(Block::Text(t!("page-older", count = count - ROWS)));
-    }
+    blocks.extend(search::further("/record", input, from, count));
     if count > 0 {
         let mut fields: Vec<Field> =
             WORDS.into_iter().map(|name| Field::Hidden(name, input.get(name).to_owned())).collect();

@@ -31,14 +31,14 @@ pub fn kinds(ui: &WebUi) -> Page {
 }
 
 /// Returns the name of a kind in the current language.
-fn name(kind: Kind) -> String {
+pub fn name(kind: Kind) -> String {
     let id = format!("kind-{}", kind.plural());
     verbund_texts::text(&id, &[])
 }
 
 pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
     let kind: Kind = kind.parse().ok()?;
-    let (wanted, from) = (input.get("q").to_lowercase(), input.get("from").parse().unwrap_or(0_usize));
+    let (wanted, from) = (input.get("q").to_lowercase(), search::first_row(input));
     let mut all = ui.live.every(kind);
     all.retain(|one| wanted.is_empty() || mentions(one, &wanted));
     let count = all.len();

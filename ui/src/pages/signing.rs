@@ -98,7 +98,7 @@ pub async fn page(ui: &WebUi, federation: &Federation, proposal: &Proposal) -> R
     let exact = Block::Details(t!("page-exact"), exact.into_iter().collect());
     sections.push(section("exact", t!("page-what-is-signed"), vec![exact]));
     let mut lead = vec![summary(&draft, &standing)];
-    let warning = |title| Block::Alert { tone: Tone::Warning, title, lines: Vec::new() };
+    let warning = |title| Block::alert(Tone::Warning, title);
     lead.extend(outlook.warnings.into_iter().map(warning));
     Ok(Page { title: heading(&draft.act()), lead, sections, ..Page::default() })
 }
@@ -257,11 +257,9 @@ pub async fn sign(ui: &WebUi, federation: &Federation, proposal: &Proposal, form
 /// Withdraws the user's signature or approval.
 pub async fn withdraw(ui: &WebUi, proposal: Hash) -> Result<Page, Failure> {
     let about = t!("about-withdraw-approval", hash = proposal.short());
-    ui.client.write(about, Command::WithdrawApproval { proposal }).await?;
+    ui.write(about, Command::WithdrawApproval { proposal }).await?;
     ui.live.hurry();
-    let lead = vec![
-        Block::Alert { tone: Tone::Good, title: t!("page-withdrawn"), lines: Vec::new() },
-        Block::Links(vec![Cell::link(t!("page-overview"), "/")]),
-    ];
+    let lead =
+        vec![Block::alert(Tone::Good, t!("page-withdrawn")), Block::Links(vec![Cell::link(t!("page-overview"), "/")])];
     Ok(Page { title: t!("page-withdraw-signature"), lead, ..Page::default() })
 }

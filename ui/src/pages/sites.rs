@@ -15,9 +15,10 @@ use verbund_view::kinds::standing;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Page, Table, Tone};
-use crate::parts::sites::{everywhere, state};
+use crate::parts::me::Me;
+use crate::parts::sites::{everywhere, silences, state};
 use crate::parts::suspensions::{self, Member};
-use crate::parts::{clusters, documents, evidence, exclusion, path, section, tenths};
+use crate::parts::{clusters, decides, documents, evidence, exclusion, path, section, tenths};
 use crate::server::live::LastStatus;
 
 pub fn list(ui: &WebUi) -> Page {
@@ -25,7 +26,7 @@ pub fn list(ui: &WebUi) -> Page {
     let Some(last) = ui.live.last_status() else {
         return Page { title, lead: vec![Block::Text(t!("page-asking"))], ..Page::default() };
     };
-    let clusters = section("clusters", t!("page-clusters"), vec![Block::Table(clusters::table(ui, None))]);
+    let clusters = section("clusters", t!("page-clusters"), vec![Block::Table(clusters::table(ui, |_| true))]);
     Page { title, sections: vec![everywhere(ui, &last.status), clusters], ..Page::default() }
 }
 
@@ -35,7 +36,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     let known = last.status.sites.iter().find(|one| one.site == site.name);
     let said = ui.live.status_of(&site.name);
     let (mut lead, mut sections) = (Vec::new(), Vec::new());
-    let is_member = site.standing.is_member();
+    let (is_member, is_mine) = (site.standing.is_member(), Me::of(ui).operates(&site));
     match &said {
         _ if !is_member => {
             let title = t!("page-site-former", standing = standing(&serde_json::json!(site.standing)));
@@ -43,19 +44,19 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
             lead.push(Block::Alert { tone: Tone::Info, title, lines });
         }
         Some((_, said)) => lead.extend(complaints(said)),
-        None => lead.push(Block::Alert { tone: Tone::Warning, title: t!("page-site-says-nothing"), lines: Vec::new() }),
+        None => lead.push(Block::alert(Tone::Warning, t!("page-site-says-nothing"))),
     }
-    sections.push(section("facts", t!("page-facts"), about(&last, &site, known, said.as_ref())));
+    sections.push(section("facts", t!("page-facts"), about(ui, &last, &site, known, said.as_ref())));
     sections.push(section("nodes", t!("page-nodes"), vec![Block::Table(nodes(&last, known))]));
     if let Some((at, said)) = &said {
         let source = Block::Text(source(&site.name, *at));
         sections.push(section("lines", t!("page-lines"), vec![source, Block::Table(lines(said))]));
     }
-    let mut here = vec![Block::Table(clusters::table(ui, Some(&site.name)))];
+    let mut here = vec![Block::Table(clusters::table(ui, |of| *of == site.name))];
     let add = Cell::link(t!("page-add-cluster"), path("/sites", name) + "/add-cluster");
-    here.extend(is_member.then(|| Block::Links(vec![add])));
+    here.extend(is_mine.then(|| Block::Links(vec![add])));
     sections.push(section("clusters", t!("page-clusters"), here));
-    sections.extend(is_member.then(|| clusters::maintenance_of(ui, &site)));
+    sections.extend(is_mine.then(|| clusters::maintenance_of(ui, &site)));
     let is_about = |subject: &EvidenceSubject| match subject {
         EvidenceSubject::Site(about) => *about == site.name,
         EvidenceSubject::Cluster(cluster) => {
@@ -66,8 +67,8 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
     sections.push(section("findings", t!("page-findings"), vec![Block::Table(findings(ui, &site.name))]));
     sections.extend(suspensions::of(ui, &Member::Site(&site.name), site.standing));
     let mut links = vec![Cell::link(t!("page-as-document"), path("/resources/sites", name))];
-    if is_member {
-        links.push(Cell::link(t!("page-change-this"), documents::editing(Kind::Site, name)));
+    links.extend(is_mine.then(|| Cell::link(t!("page-change-this"), documents::editing(Kind::Site, name))));
+    if is_member && decides(ui) {
         links.push(Cell::link(t!("page-exclude-this"), format!("/exclusion?site={}", site.name)));
     }
     sections.push(section("more", t!("page-more-about"), vec![Block::Links(links)]));
@@ -87,7 +88,13 @@ fn complaints(said: &Status) -> Option<Block> {
     (!lines.is_empty()).then(|| Block::Alert { tone, title: t!("page-site-says"), lines })
 }
 
-fn about(last: &LastStatus, site: &Site, known: Option<&SiteStatus>, said: Option<&(Millis, Status)>) -> Vec<Block> {
+fn about(
+    ui: &WebUi,
+    last: &LastStatus,
+    site: &Site,
+    known: Option<&SiteStatus>,
+    said: Option<&(Millis, Status)>,
+) -> Vec<Block> {
     let mut rows = vec![
         (
             t!("column-organisation"),
@@ -96,7 +103,7 @@ fn about(last: &LastStatus, site: &Site, known: Option<&SiteStatus>, said: Optio
         (t!("column-land"), site.land.to_string().into()),
         (t!("column-standing"), standing(&serde_json::json!(site.standing)).into()),
     ];
-    rows.extend(known.map(|known| (t!("column-state"), state(&last.status, known))));
+    rows.extend(known.map(|known| (t!("column-state"), state(ui, &last.status, known, &silences(ui)))));
     let windows = placing::maintenance(&site.maintenance);
     rows.extend((!windows.is_empty()).then(|| (t!("page-windows"), windows.join("\n").into())));
     let Some((at, said)) = said else { return vec![Block::Facts(rows)] };

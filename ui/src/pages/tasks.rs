@@ -46,7 +46,7 @@ pub async fn add(ui: &WebUi, form: &Input) -> Result<String, Failure> {
     let summary = form.get("summary").to_owned();
     let task = Task { name: name.clone(), organisation, summary, due: due.0, directive: Some(number), done: None };
     // Another user may have taken the name in the meantime.
-    ui.client.write_if(Change { precondition: Some(Precondition::Absent), ..set(task) }).await?;
+    ui.write_if(Change { precondition: Some(Precondition::Absent), ..set(task) }).await?;
     ui.live.hurry();
     Ok(path("/tasks", name.as_str()))
 }
@@ -54,7 +54,7 @@ pub async fn add(ui: &WebUi, form: &Input) -> Result<String, Failure> {
 /// Marks a task as done. Returns the path of its page, or `None` if there is no such task.
 pub async fn done(ui: &WebUi, name: &str, form: &Input) -> Result<Option<String>, Failure> {
     let Some(resource) = ui.live.one(Kind::Task, name) else { return Ok(None) };
-    ui.client.write_if(finish(&resource, form.get("what").to_owned())?).await?;
+    ui.write_if(finish(&resource, form.get("what").to_owned())?).await?;
     ui.live.hurry();
     Ok(Some(path("/tasks", name)))
 }

@@ -4,42 +4,44 @@ use std::rc::Rc;
 
 use verbund_client::now;
 use verbund_model::SiteName;
-use verbund_model::resource::{Cluster, ClusterStanding, Lease, Site};
+use verbund_model::resource::{Cluster, ClusterStanding, Site};
 use verbund_model::view::Kind;
 use verbund_operations::silence::{self, Silences};
-use verbund_texts::{age, local_of, t};
+use verbund_texts::{age, t};
 use verbund_view::kinds::standing;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Section, Table, Tone};
-use crate::parts::{documents, path, section, sites};
+use crate::parts::capacity::Reserved;
+use crate::parts::{documents, path, section, sites, terms};
 
-/// Lists all clusters, or those of a site.
-pub fn table(ui: &WebUi, of: Option<&SiteName>) -> Table {
-    let silences = sites::silences(ui);
+/// Lists the clusters of the sites that are `wanted`.
+pub fn table(ui: &WebUi, wanted: impl Fn(&SiteName) -> bool) -> Table {
+    let (silences, reserved) = (sites::silences(ui), Reserved::read(ui));
     let row = |cluster: &Rc<Cluster>| {
-        let (name, site, spec) = (cluster.name.to_string(), cluster.site.to_string(), &cluster.spec);
-        let place = [spec.zone.to_string(), spec.schutzbedarf.to_string(), spec.stage.to_string()].join(", ");
+        let (name, site) = (cluster.name.as_str(), cluster.site.as_str());
         vec![
-            Cell::link(name.as_str(), path("/clusters", &name)),
+            Cell::link(name, path("/clusters", name)),
             state(ui, cluster, &silences),
-            Cell::link(site.as_str(), path("/sites", &site)),
-            lease(ui, &name),
-            place.into(),
+            reserved.usage([&**cluster]).scarcest(),
+            Cell::link(site, path("/sites", site)),
+            terms::approved(&cluster.spec).into(),
         ]
     };
     let mut all = ui.live.typed::<Cluster>(Kind::Cluster);
-    all.retain(|cluster| of.is_none_or(|site| cluster.site == *site));
+    all.retain(|cluster| wanted(&cluster.site));
+    let mut rows: Vec<Vec<Cell>> = all.iter().map(row).collect();
+    rows.sort_by_key(|row| !matches!(row[1].tone, Some(Tone::Bad | Tone::Warning)));
     Table {
         caption: t!("page-clusters"),
         head: vec![
             t!("column-cluster"),
             t!("column-state"),
+            t!("page-capacity"),
             t!("column-site"),
-            t!("cluster-lease"),
-            t!("cluster-place"),
+            t!("page-approved"),
         ],
-        rows: all.iter().map(row).collect(),
+        rows,
         empty: t!("page-no-clusters"),
     }
 }
@@ -68,21 +70,6 @@ pub fn state(ui: &WebUi, cluster: &Cluster, silences: &Silences) -> Cell {
     }
 }
 
-/// Returns the state of a cluster's lease. Workloads that must never run twice need one.
-pub fn lease(ui: &WebUi, cluster: &str) -> Cell {
-    let (Some(lease), Some(resource)) =
-        (ui.live.one_typed::<Lease>(Kind::Lease, cluster), ui.live.one(Kind::Lease, cluster))
-    else {
-        return t!("lease-never").into();
-    };
-    let since = local_of(&resource.metadata.changed);
-    if lease.open {
-        t!("page-lease-open", generation = lease.generation, since = since).into()
-    } else {
-        Cell::marked(Tone::Warning, t!("page-lease-closed", generation = lease.generation, since = since))
-    }
-}
-
 /// Shows the maintenance of a site, with forms to start and end it for all clusters.
 pub fn maintenance_of(ui: &WebUi, site: &Site) -> Section {
     let mut all = ui.live.typed::<Cluster>(Kind::Cluster);
@@ -90,8 +77,8 @@ pub fn maintenance_of(ui: &WebUi, site: &Site) -> Section {
     let cordoned = all.iter().filter(|cluster| cluster.standing == ClusterStanding::Cordoned).count();
     let action = || path("/sites", site.name.as_str()) + "/maintenance";
     let mut blocks = vec![Block::Text(t!("page-maintenance-site", cordoned = cordoned, all = all.len()))];
-    blocks.extend((cordoned < all.len()).then(|| switch(action(), true)));
-    blocks.extend((cordoned > 0).then(|| switch(action(), false)));
+    blocks.extend((cordoned < all.len()).then(|| Block::Form(switch(action(), true))));
+    blocks.extend((cordoned > 0).then(|| Block::Form(switch(action(), false))));
     blocks.push(Block::Links(vec![Cell::link(
         t!("page-change-windows"),
         documents::editing(Kind::Site, site.name.as_str()),
@@ -99,8 +86,9 @@ pub fn maintenance_of(ui: &WebUi, site: &Site) -> Section {
     section("maintenance", t!("page-maintenance"), blocks)
 }
 
-pub fn switch(action: String, on: bool) -> Block {
+/// Returns the form that starts or ends maintenance.
+pub fn switch(action: String, on: bool) -> Form {
     let fields = vec![Field::Hidden("on", if on { "yes" } else { "no" }.to_owned())];
     let button = if on { t!("page-maintenance-begin") } else { t!("page-maintenance-end") };
-    Block::Form(Form { action, fields, button, ..Form::default() })
+    Form { action, fields, button, ..Form::default() }
 }

@@ -1,10 +1,15 @@
 //! Sections that several pages show, and helpers for all pages.
 
+pub mod capacity;
 pub mod clusters;
 pub mod coordinators;
 pub mod documents;
 pub mod evidence;
+pub mod exceptions;
 pub mod exclusion;
+pub mod frame;
+pub mod health;
+pub mod me;
 pub mod reviews;
 pub mod search;
 pub mod sites;
@@ -12,6 +17,8 @@ pub mod standby;
 pub mod status;
 pub mod suspensions;
 pub mod tasks;
+pub mod terms;
+pub mod waiting;
 pub mod workloads;
 
 use verbund_client::failure::Failure;

@@ -1,13 +1,12 @@
-//! Coordinators' decisions about existing evidence and exceptions.
+//! Coordinators' reviews of evidence, and the causes of changes that operators review.
 
 use verbund_client::failure::Failure;
-use verbund_client::now;
 use verbund_identity::key_id;
-use verbund_model::resource::{EvidenceReview, Millis};
+use verbund_model::KeyId;
+use verbund_model::resource::{EvidenceReview, Verdict, VoterFinding};
 use verbund_model::view::Kind;
-use verbund_model::{Command, KeyId};
 use verbund_operations::review::{Reviewed, saying};
-use verbund_texts::{local, t};
+use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Section, Tone};
@@ -89,34 +88,21 @@ pub async fn review(ui: &WebUi, name: &str, form: &Input) -> Result<String, Fail
         form.sure()?;
     }
     let (version, reason) = (form.get("version").parse()?, form.get("reason").to_owned());
-    ui.client.write_if(saying(name.parse()?, version, accepted, reason)).await?;
+    ui.write_if(saying(name.parse()?, version, accepted, reason)).await?;
     ui.live.hurry();
     Ok(path("/evidence", name))
 }
 
-/// Shows when an exception ended, or to coordinators a form to end it.
-pub fn ending(ui: &WebUi, name: &str, until: Millis) -> Option<Section> {
-    let section = |blocks| Some(crate::parts::section("end", t!("page-end-exception"), blocks));
-    if until <= now() {
-        return section(vec![
-            Block::Text(t!("page-exception-ended", at = local(until))),
-            Block::Links(vec![Cell::link(t!("page-record"), "/record")]),
-        ]);
+/// Returns the cause of a change. If it was a verdict, this names the site or cluster.
+pub fn cause(ui: &WebUi, description: &str) -> String {
+    let text = verbund_texts::happened(description);
+    let verdict =
+        verbund_texts::verdict_of(description).and_then(|index| ui.live.one_typed::<Verdict>(Kind::Verdict, index));
+    match verdict.as_ref().map(|verdict| &verdict.finding) {
+        Some(VoterFinding::Unreachable { site, .. }) => t!("page-cause-site", site = site.as_str(), text = text),
+        Some(VoterFinding::LeaseEnded { cluster, .. }) => {
+            t!("page-cause-cluster", cluster = cluster.as_str(), text = text)
+        }
+        Some(VoterFinding::Returned { .. }) | None => text,
     }
-    if !decides(ui) {
-        return None;
-    }
-    let why = line("reason", t!("column-reason"), t!("page-end-exception-hint"));
-    let sure = Field::Tick { name: "sure", label: t!("page-end-exception-means") };
-    let (action, button) = (path("/exceptions", name) + "/end", t!("page-end-exception"));
-    section(vec![Block::Form(Form { action, fields: vec![why, sure], button, grave: true, asks: false })])
-}
-
-/// Ends an exception. Returns the path of its page.
-pub async fn end(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
-    form.sure()?;
-    let command = Command::EndException { name: name.parse()?, reason: form.get("reason").to_owned() };
-    ui.client.write(t!("about-end-exception", name = name), command).await?;
-    ui.live.hurry();
-    Ok(path("/exceptions", name))
 }

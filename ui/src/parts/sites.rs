@@ -1,11 +1,12 @@
 //! Sites on the map and in a table, and which of them do not answer.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use verbund_api::Status;
 use verbund_api::status::SiteStatus;
 use verbund_model::SiteName;
-use verbund_model::resource::{Cluster, CopyRole, Placement};
+use verbund_model::resource::{Cluster, ClusterStanding, CopyRole, Placement};
 use verbund_model::view::Kind;
 use verbund_operations::silence::Silences;
 use verbund_texts::{local, t};
@@ -13,28 +14,41 @@ use verbund_view::kinds::standing;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Section, SiteOnMap, SitesOnMap, Table, Tone};
+use crate::parts::capacity::Reserved;
 use crate::parts::{path, section};
 
 /// Shows all sites on the map and in a table.
 pub fn everywhere(ui: &WebUi, status: &Status) -> Section {
-    let blocks = vec![map(status), Block::Table(table(ui, status))];
+    let blocks = vec![map(ui, status), Block::Table(table(ui, status))];
     section("where", t!("page-where"), blocks)
 }
 
 /// Shows the member sites on the map.
-pub fn map(status: &Status) -> Block {
-    let members = status.sites.iter().filter(|site| site.standing.is_member());
+fn map(ui: &WebUi, status: &Status) -> Block {
+    let (members, silences) = (status.sites.iter().filter(|site| site.standing.is_member()), silences(ui));
     let on_map = |site: &SiteStatus| SiteOnMap {
         name: site.site.to_string(),
         land: site.land.to_string(),
-        tone: state(status, site).tone.unwrap_or(Tone::Good),
+        tone: state(ui, status, site, &silences).tone.unwrap_or(Tone::Good),
         href: path("/sites", site.site.as_str()),
     };
     Block::Map(SitesOnMap { sites: members.map(on_map).collect() })
 }
 
-/// Returns the state of a site, as seen by the site that answers.
-pub fn state(status: &Status, site: &SiteStatus) -> Cell {
+fn clusters_of(ui: &WebUi, site: &SiteName) -> Vec<Rc<Cluster>> {
+    let mut all = ui.live.typed::<Cluster>(Kind::Cluster);
+    all.retain(|cluster| cluster.site == *site);
+    all
+}
+
+/// Returns the state of a site and its clusters, as seen by the site that answers.
+pub fn state(ui: &WebUi, status: &Status, site: &SiteStatus, silences: &Silences) -> Cell {
+    let clusters = clusters_of(ui, &site.site);
+    let is_down = |cluster: &&Rc<Cluster>| {
+        silences.of_cluster(&cluster.name).is_some() || cluster.observation.as_ref().is_some_and(|seen| !seen.ready)
+    };
+    let down = clusters.iter().filter(is_down).count();
+    let cordoned = clusters.iter().filter(|cluster| cluster.standing == ClusterStanding::Cordoned).count();
     let silent = site.nodes.iter().filter(|node| !status.answers(node)).count();
     match &site.lost {
         _ if !site.standing.is_member() => standing(&serde_json::json!(site.standing)).into(),
@@ -45,6 +59,8 @@ pub fn state(status: &Status, site: &SiteStatus) -> Cell {
         None if site.standing != verbund_model::resource::Standing::Active => {
             Cell::marked(Tone::Warning, standing(&serde_json::json!(site.standing)))
         }
+        None if down > 0 => Cell::marked(Tone::Warning, t!("page-site-clusters-down", count = down)),
+        None if cordoned > 0 => Cell::marked(Tone::Warning, t!("page-site-maintenance", count = cordoned)),
         None => Cell::marked(Tone::Good, t!("page-site-answers")),
     }
 }
@@ -68,13 +84,15 @@ pub fn table(ui: &WebUi, status: &Status) -> Table {
             }
         }
     }
+    let (silences, reserved) = (silences(ui), Reserved::read(ui));
     let row = |site: &SiteStatus| {
         let name = site.site.to_string();
         let count = active.get(&site.site).copied().unwrap_or_default();
         vec![
             Cell::link(name.as_str(), path("/sites", &name)),
-            state(status, site),
-            site.land.to_string().into(),
+            state(ui, status, site, &silences),
+            reserved.usage(clusters_of(ui, &site.site).iter().map(Rc::as_ref)).scarcest(),
+            site.land.to_string().trim_start_matches("DE-").into(),
             site.organisation.to_string().into(),
             count.to_string().into(),
         ]
@@ -84,6 +102,7 @@ pub fn table(ui: &WebUi, status: &Status) -> Table {
         head: vec![
             t!("column-site"),
             t!("column-state"),
+            t!("page-capacity"),
             t!("column-land"),
             t!("column-organisation"),
             t!("page-active-there"),

@@ -9,12 +9,13 @@ use crate::parts::path;
 
 /// Returns an issue with a link to the affected resource.
 pub fn line(issue: &StatusIssue) -> Cell {
-    let cell = Cell { text: issue.plain().to_owned(), href: None, tone: issue.bad.then_some(Tone::Bad) };
+    let cell = Cell { tone: issue.bad.then_some(Tone::Bad), ..issue.plain().into() };
     match &issue.about {
         Some((Kind::Workload, name)) => cell.to(path("/workloads", name)),
         Some((Kind::Site, name)) => cell.to(path("/sites", name)),
-        Some((Kind::Change, name)) => cell.to(path("/changes", name)),
+        Some((Kind::Change, _)) => cell.to("/todo#reviews"),
         Some((Kind::Cluster, name)) => cell.to(path("/clusters", name)),
+        _ if issue.is_about_workloads => cell.to("/workloads"),
         _ if issue.name.as_deref().is_some_and(|name| name.starts_with("coordinator")) => cell.to("/coordinators"),
         _ => cell,
     }

@@ -94,7 +94,7 @@ pub async fn begin(ui: &WebUi, form: &Input) -> Result<String, Failure> {
         }
     };
     let reason = form.get("reason").to_owned();
-    ui.client.write_if(suspend(&ui.live, members, reason, until.map(|until| until.0)).await?).await?;
+    ui.write_if(suspend(&ui.live, members, reason, until.map(|until| until.0)).await?).await?;
     ui.live.hurry();
     Ok(back)
 }
@@ -113,7 +113,7 @@ pub async fn end(ui: &WebUi, form: &Input) -> Result<String, Failure> {
             (about, Command::ResumeSite { name }, back)
         }
     };
-    ui.client.write(about, command).await?;
+    ui.write(about, command).await?;
     ui.live.hurry();
     Ok(back)
 }

@@ -1,15 +1,17 @@
 //! Shows where a workload runs, and where a plan would place it.
 
+use std::collections::BTreeSet;
+
+use verbund_model::ClusterName;
 use verbund_model::resource::{Cluster, CopyPhase, CopyRole, PlacedCopy, Placement, Waiting};
 use verbund_model::view::Kind;
 use verbund_operations::placing;
 use verbund_texts::{local, t};
-use verbund_view::placements;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Section, Table, Tone};
 use crate::parts::sites::silences;
-use crate::parts::{cell, path, section};
+use crate::parts::{path, section};
 
 /// Shows the copies of a workload, and what it waits for.
 pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
@@ -23,13 +25,14 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
             (CopyRole::Active, CopyPhase::Ready) => Some(Tone::Good),
             (CopyRole::Active, CopyPhase::Failed { .. }) => Some(Tone::Bad),
             (CopyRole::Active | CopyRole::Stopping, _) => Some(Tone::Warning),
+            (CopyRole::Standby, CopyPhase::Failed { .. }) => Some(Tone::Warning),
             (CopyRole::Standby, _) => None,
         };
         vec![
             Cell::link(cluster.as_str(), path("/clusters", &cluster)),
             site.map_or_else(|| "-".to_owned(), |site| site.to_string()).into(),
             placing::role(copy.role).into(),
-            Cell { text: state, href: None, tone },
+            Cell { tone, ..state.into() },
             local(copy.since).into(),
         ]
     };
@@ -65,13 +68,18 @@ pub fn confirm_stopped(placement: &Placement) -> Option<Block> {
 
 /// Shows what a plan changes for each copy.
 pub fn places(caption: String, before: Option<&Placement>, after: &Placement) -> Table {
-    let difference = placements::difference(before, after);
-    // Leaves out the sign in front of each name, because the text behind the name has the same meaning.
-    let row = |row: Vec<_>| row.into_iter().skip(1).map(cell).collect();
+    let all = before.into_iter().chain([after]).flat_map(|placement| &placement.copies);
+    let row = |cluster: &ClusterName| {
+        let role = |placement: Option<&Placement>| {
+            let copy = placement.and_then(|placement| placement.copies.iter().find(|copy| copy.cluster == *cluster));
+            copy.map_or_else(|| t!("page-no-copy"), |copy| placing::role(copy.role))
+        };
+        vec![cluster.to_string().into(), role(before).into(), role(Some(after)).into()]
+    };
     Table {
         caption,
-        head: vec![t!("column-cluster"), t!("page-then")],
-        rows: difference.into_rows().into_iter().map(row).collect(),
+        head: vec![t!("column-cluster"), t!("page-now"), t!("page-afterwards")],
+        rows: all.map(|copy| &copy.cluster).collect::<BTreeSet<_>>().into_iter().map(row).collect(),
         empty: t!("copy-none"),
     }
 }

@@ -23,7 +23,7 @@ use crate::server::drills::Drills;
 /// How often a site is asked for its status.
 const STATUS_INTERVAL: Duration = Duration::from_secs(1);
 /// A status that is older is marked as outdated, and nobody should base decisions on it.
-pub const STALE_MS: Millis = 15_000;
+const STALE_MS: Millis = 6_000;
 /// How often the statuses of the other sites and the consequences of losing each site are updated.
 const DETAILS_INTERVAL: Duration = Duration::from_secs(10);
 
@@ -91,6 +91,11 @@ impl Live {
             return Some(last);
         }
         Some(Rc::new(LastStatus { status: outdated(last.status.clone(), old), at: last.at }))
+    }
+
+    /// Returns true if no site has answered for a while, so that everything may be out of date.
+    pub fn is_old(&self) -> bool {
+        self.last_status.borrow().as_ref().is_some_and(|last| now().saturating_sub(last.at) > STALE_MS)
     }
 
     /// Returns the latest statuses of the other sites.
@@ -173,9 +178,11 @@ impl Live {
     }
 
     async fn tick(&self) {
+        let mut was_old = false;
         loop {
             tokio::time::sleep(STATUS_INTERVAL / 4).await;
-            if now() < self.hurried.get() {
+            // A site that hangs causes no error, so only the time shows it.
+            if std::mem::replace(&mut was_old, self.is_old()) != was_old || now() < self.hurried.get() {
                 self.changed();
             }
         }
@@ -269,7 +276,8 @@ impl Live {
         }
     }
 
-    fn changed(&self) {
+    /// Updates all open pages.
+    pub fn changed(&self) {
         self.version.send_modify(|version| *version += 1);
     }
 }

@@ -1,7 +1,10 @@
 //! Access control, requests and responses, and the live state of the federation.
 
 pub mod answer;
+pub mod drains;
 pub mod drills;
 pub mod gate;
 pub mod input;
 pub mod live;
+pub mod rejections;
+pub mod results;

@@ -12,6 +12,8 @@ mod forged_requests;
 mod joining;
 mod leaving;
 mod manual_program;
+mod page_faults;
+mod page_tasks;
 mod quorum_recovery;
 mod replaced_responsibilities;
 mod sealed_secrets;

@@ -98,7 +98,8 @@ async fn page_shows_a_failover_and_excludes_a_site() {
 async fn by_keys_alone(federation: &Federation, browser: &mut Browser, home: &str) -> Result<()> {
     let ui = Ui::start(&federation.cli, "s1").await?;
     browser.visit(&ui).await?;
-    browser.enter("nav [href='/people']").await?;
+    browser.enter("nav [href='/administration']").await?;
+    browser.enter("main [href='/people']").await?;
     browser.enter("#list [href='/people/o1']").await?;
     browser.enter("#people [href='/people/o1/admin']").await?;
     browser.tab_to("#roles select").await?;

@@ -80,8 +80,9 @@ impl<D: Fn(&KeyId) -> bool + Send + Sync> ReadState for StateReader<D> {
         let now = now.max(self.state.time());
         let answer = match question {
             Question::Apply(workload) => to_raw_value(&self.state.plan_dry_run(workload, now)?),
-            Question::Move { workload, cause, to } => {
-                to_raw_value(&self.state.move_dry_run(workload, cause.clone(), to.clone(), now)?)
+            Question::Move { workload, cause, to, settled } => {
+                let dry = self.state.move_dry_run(workload, cause.clone(), to.clone(), now)?;
+                to_raw_value(&if *settled { super::settled::settled(&self.state, dry, now) } else { dry })
             }
             Question::Why(workload) => {
                 let missing = || Refusal::NotFound { what: Phrase::Resource(Kind::Workload, workload.to_string()) };

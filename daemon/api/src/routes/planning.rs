@@ -47,6 +47,9 @@ pub struct MoveQuery {
     /// Name of the target cluster. Required for `relocate`. For other moves, Verbund chooses a cluster if it is
     /// missing.
     to: Option<ClusterName>,
+    /// Whether to return the placement at the end of the move, with its new standby, instead of the first step.
+    #[serde(default)]
+    settled: bool,
     /// Required freshness of the state.
     #[serde(default)]
     consistency: Consistency,
@@ -124,8 +127,8 @@ pub async fn moved<F: Federation>(
     parsed: Result<Query<MoveQuery>, QueryRejection>,
 ) -> Result<Response, Problem> {
     crate::service::reader_name(&caller)?;
-    let MoveQuery { workload, cause, to, consistency } = query(parsed)?;
-    answer(&service, &caller, consistency, Question::Move { workload, cause: cause.into(), to }).await
+    let MoveQuery { workload, cause, to, settled, consistency } = query(parsed)?;
+    answer(&service, &caller, consistency, Question::Move { workload, cause: cause.into(), to, settled }).await
 }
 
 pub fn describe_why(to: &mut Description) {

@@ -44,7 +44,8 @@ mod tests {
     fn named_issues_have_their_own_finding_number() {
         let issue = |name: Option<&str>, about: Option<(Kind, String)>| {
             let name = name.map(str::to_owned);
-            finding(StatusIssue { bad: true, text: String::new(), plain: None, about, name }).number
+            finding(StatusIssue { bad: true, text: String::new(), plain: None, about, is_about_workloads: false, name })
+                .number
         };
         assert_eq!(issue(Some("fork"), None), 501);
         assert_eq!(issue(Some("clocks-differ"), Some((Kind::Site, "nord".to_owned()))), 602);

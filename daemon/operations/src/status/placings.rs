@@ -1,6 +1,6 @@
 //! Placements that need attention: workloads that wait, and clusters whose agents do not answer.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use verbund_api::Status;
@@ -9,8 +9,9 @@ use verbund_model::resource::{
     Cluster, CopyRole, Evidence, EvidenceReview, EvidenceSubject, Millis, Placement, Waiting,
 };
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{ClusterName, OrgName};
+use verbund_model::{ClusterName, OrgName, SiteName};
 
+use super::causes::merged;
 use super::{StatusIssue, standbys};
 use crate::failure::Failure;
 use crate::former::Former;
@@ -21,8 +22,6 @@ use crate::unconfirmed::confirmation;
 use crate::{from_resource, placing, t, ticket};
 use verbund_texts::{listed, local};
 
-/// The maximum number of waiting workloads that are shown. Further ones are counted.
-const SHOWN: usize = 10;
 /// Evidence that expires within this time should be renewed now.
 const ENDING_MS: Millis = 30 * 24 * 60 * 60 * 1000;
 
@@ -119,20 +118,36 @@ fn of(placements: &[Rc<Placement>], clusters: &[Rc<Cluster>], silences: &Silence
         .iter()
         .map(|placement| (only_silent(placement, silences), placement))
         .partition(|(at, _)| at.is_some());
-    let mut all = Vec::new();
+    let (mut all, mut lost) = (Vec::new(), BTreeMap::<(&SiteName, Millis), Vec<&Placement>>::new());
     for cluster in clusters {
-        let count = unknown.iter().filter(|(at, _)| *at == Some(&cluster.name)).count();
-        all.extend(of_cluster(cluster, silences.of_cluster(&cluster.name), count));
+        let there = unknown.iter().filter(|(at, _)| *at == Some(&cluster.name)).map(|(_, placement)| &***placement);
+        match silences.of_cluster(&cluster.name) {
+            Some(Silence::Lost { since }) => lost.entry((&cluster.site, *since)).or_default().extend(there),
+            silence => all.extend(of_cluster(cluster, silence, there.count())),
+        }
     }
+    all.splice(0..0, lost.into_iter().filter_map(|((site, since), down)| of_lost_site(site, since, &down)));
     let members: BTreeSet<&ClusterName> = clusters.iter().map(|cluster| &cluster.name).collect();
-    let waiting: Vec<StatusIssue> =
-        known.iter().filter_map(|(_, placement)| waits(placement, &members, silences)).collect();
-    let more = waiting.len().saturating_sub(SHOWN);
-    all.extend(waiting.into_iter().take(SHOWN));
-    if more > 0 {
-        all.push(StatusIssue::worth(t!("status-placing-more", count = more)));
-    }
+    let cause = |placement: &Placement| {
+        let waiting = placement.waiting.as_ref()?;
+        // The end of the wait differs between workloads, but the cause is the same.
+        (!matches!(waiting, Waiting::Return { .. })).then(|| placing::waiting(waiting))
+    };
+    let waiting = |placement: &Placement| waits(placement, &members, silences).map(|issue| (cause(placement), issue));
+    all.extend(merged(known.iter().filter_map(|(_, placement)| waiting(placement))));
     all
+}
+
+/// Reports the workloads that are active only at a lost site.
+fn of_lost_site(site: &SiteName, since: Millis, down: &[&Placement]) -> Option<StatusIssue> {
+    let first = down.first()?;
+    let cause = t!("status-site-down", count = down.len(), site = site.to_string(), since = local(since));
+    let placeless: Vec<_> = down.iter().filter(|one| one.waiting == Some(Waiting::NotPlaceable)).collect();
+    let next = match placeless.first() {
+        Some(one) => t!("status-site-no-room", count = placeless.len(), workload = one.workload.to_string()),
+        None => t!("status-site-next", workload = first.workload.to_string()),
+    };
+    Some(StatusIssue::wrong(format!("{cause} {next}")).about_workloads())
 }
 
 /// Returns the first cluster where a workload is active, if none of these clusters answers.
@@ -167,13 +182,9 @@ fn awaited(incidents: &[Rc<Resource>]) -> Vec<StatusIssue> {
             reason = reason,
             decision = decision
         );
-        Some(StatusIssue::wrong(text).about(Kind::Workload, &workload))
+        Some((cell("cluster"), StatusIssue::wrong(text).about(Kind::Workload, &workload)))
     };
-    let open = incidents.iter().filter(|incident| ticket::is_open(incident));
-    let all: Vec<StatusIssue> = open.filter_map(decision).collect();
-    let more = all.len().saturating_sub(SHOWN);
-    let rest = (more > 0).then(|| StatusIssue::wrong(t!("status-placing-awaits-more", count = more)));
-    all.into_iter().take(SHOWN).chain(rest).collect()
+    merged(incidents.iter().filter(|incident| ticket::is_open(incident)).filter_map(decision))
 }
 
 /// Reports emergency changes that have not been reviewed. Only the organisation that runs a workload can close its changes.
@@ -390,7 +401,7 @@ mod tests {
         assert!(!is_told(&placement(json!("notPlaceable"), json!([])), &all));
         let many: Vec<Rc<Resource>> = (0..14).map(|n| incident(&format!("inc-{n}"), decision.clone(), false)).collect();
         let found = awaited(&many);
-        assert!(found.len() == 11 && found[10].text.contains('4'), "{found:?}");
+        assert!(found.len() == 1 && found[0].text.starts_with("14 workloads"), "{found:?}");
     }
 
     fn copy(role: &str) -> Value {
@@ -413,7 +424,7 @@ mod tests {
     }
 
     #[test]
-    fn workloads_of_a_lost_site_are_counted_at_its_cluster() {
+    fn workloads_of_a_lost_site_have_one_line() {
         let mut status = super::super::example();
         let lost = json!({ "since": 1_000, "returnsInMs": null, "beforeStart": false });
         status.node = None;
@@ -423,7 +434,10 @@ mod tests {
         let silences = Silences::of(&status, &clusters, &[]);
         let stuck = placement(json!("notPlaceable"), copy("active"));
         let found = of(&[stuck.clone(), stuck], &clusters, &silences);
-        assert!(found.len() == 1 && found[0].bad && found[0].text.contains("2 workloads"), "{found:?}");
+        assert!(found.len() == 1 && found[0].bad, "{found:?}");
+        for part in ["2 workloads are down because nord is lost", "No cluster has room for 2", "verbund why kfz"] {
+            assert!(found[0].text.contains(part), "{found:?}");
+        }
         assert!(of(&[], &clusters, &silences).is_empty(), "the loss of the site is reported once");
         let fenced = placement(json!({ "fence": { "cluster": "nord-a" } }), copy("stopping"));
         let found = of(&[fenced], &clusters, &silences);

@@ -1,34 +1,51 @@
 //! Standbys with a gap that the state shows.
 
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use verbund_model::WorkloadName;
 use verbund_model::resource::{Cluster, CopyRole, Placement};
 use verbund_model::view::Kind;
 
 use super::StatusIssue;
+use super::causes::merged;
 use crate::failure::Failure;
 use crate::lists::Lists;
 use crate::silence::Silences;
 use crate::standby::{Check, Facts, Outline, Readiness, assess};
 use crate::t;
 
-/// The maximum number of workloads that are shown. Further ones are counted.
-const SHOWN: usize = 5;
-
-/// Returns the worst gap of each workload that runs. Workloads that wait for something are reported for that.
+/// Returns the gaps of standbys, one issue for each kind of gap.
 pub(super) async fn issues(
     lists: &impl Lists,
     placements: &[Rc<Placement>],
     clusters: Vec<Rc<Cluster>>,
     silences: Silences,
 ) -> Result<Vec<StatusIssue>, Failure> {
+    let issue = |(workload, check): (WorkloadName, Check)| {
+        let subject = check.subject.label();
+        let text =
+            t!("status-standby", workload = workload.to_string(), subject = subject.as_str(), gap = check.text());
+        ((Reverse(check.state), subject), StatusIssue::worth(text).about(Kind::Workload, &workload))
+    };
+    Ok(merged(gaps(lists, placements, clusters, silences).await?.into_iter().map(issue)))
+}
+
+/// Returns the worst gap of each workload that runs. Workloads that wait for something are reported for that.
+pub async fn gaps(
+    lists: &impl Lists,
+    placements: &[Rc<Placement>],
+    clusters: Vec<Rc<Cluster>>,
+    silences: Silences,
+) -> Result<BTreeMap<WorkloadName, Check>, Failure> {
     let runs = |placement: &&Rc<Placement>| {
         let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
         placement.waiting.is_none() && active.any(|copy| silences.of_cluster(&copy.cluster).is_none())
     };
     let running: Vec<Rc<Placement>> = placements.iter().filter(runs).cloned().collect();
     if running.is_empty() {
-        return Ok(Vec::new());
+        return Ok(BTreeMap::new());
     }
     let workloads = Outline::with_standby(lists).await?;
     let facts = Facts::read(lists, &workloads, running, clusters, silences).await?;
@@ -37,14 +54,5 @@ pub(super) async fn issues(
         Some((workload, checks.into_iter().filter(|check| check.warns).max_by_key(|check| check.state)?))
     };
     let running = workloads.iter().filter(|workload| facts.placements.contains_key(&workload.name));
-    let mut gaps: Vec<(_, Check)> = running.filter_map(worst).collect();
-    gaps.sort_by_key(|(_, check)| std::cmp::Reverse(check.state));
-    let issue = |(workload, check): &(verbund_model::WorkloadName, Check)| {
-        let text =
-            t!("status-standby", workload = workload.to_string(), subject = check.subject.label(), gap = check.text());
-        StatusIssue::worth(text).about(Kind::Workload, workload)
-    };
-    let more = gaps.len().saturating_sub(SHOWN);
-    let rest = (more > 0).then(|| StatusIssue::worth(t!("status-standby-more", count = more)));
-    Ok(gaps.iter().take(SHOWN).map(issue).chain(rest).collect())
+    Ok(running.filter_map(worst).collect())
 }

@@ -9,8 +9,8 @@ page-yours-is-not-last = { $missing ->
 }
 page-you-signed = Sie haben unterschrieben. Der Ausschluss ist noch nicht in Kraft
 page-still-missing = { $missing ->
-    [one] Es fehlt noch eine Unterschrift. Rufen Sie jetzt einen anderen Koordinator an. Er findet den Ausschluss in der Übersicht unter „Wartet auf mich“.
-   *[other] Es fehlen noch { $missing } Unterschriften. Rufen Sie jetzt die anderen Koordinatoren an. Sie finden den Ausschluss in der Übersicht unter „Wartet auf mich“.
+    [one] Es fehlt noch eine Unterschrift. Rufen Sie jetzt einen anderen Koordinator an. Er findet den Ausschluss in der Übersicht unter „Wartet auf Sie“.
+   *[other] Es fehlen noch { $missing } Unterschriften. Rufen Sie jetzt die anderen Koordinatoren an. Sie finden den Ausschluss in der Übersicht unter „Wartet auf Sie“.
 }
 page-waits-for-coordinators = { $missing ->
     [one] Noch nicht in Kraft: Es fehlt die Unterschrift eines Koordinators

@@ -10,12 +10,10 @@ page-change-windows = Wartungsfenster und Sperrzeiten bearbeiten
 
 page-cluster-not = nicht bereit: { $why } (gemessen vor { $age })
 page-cluster-cordoned = in Wartung, gemessen vor { $age }
-page-lease-open = Lease-Generation { $generation }, seit { $since }
-page-lease-closed = Lease-Generation { $generation }, geschlossen seit { $since }
 page-maintenance = Wartung
-page-maintenance-text = Während der Wartung bekommt dieser Cluster keine neuen Fachverfahren. Was dort läuft, läuft weiter. Um den Cluster zu leeren, verlegen Sie die Fachverfahren einzeln.
+page-maintenance-text = Während der Wartung bekommt dieser Cluster keine neuen Fachverfahren. Was dort läuft, läuft weiter, solange Sie ihn nicht leeren.
 page-maintenance-is-on = Dieser Cluster ist in Wartung und bekommt keine neuen Fachverfahren. Was dort läuft, läuft weiter.
-page-maintenance-site = { $cordoned } von { $all } Clustern sind in Wartung und bekommen keine neuen Fachverfahren. Was dort läuft, läuft weiter.
+page-maintenance-site = Cluster in Wartung: { $cordoned } von { $all }. Sie bekommen keine neuen Fachverfahren. Was dort läuft, läuft weiter.
 page-maintenance-begin = Wartung beginnen
 page-maintenance-end = Wartung beenden
 page-remove-cluster = Cluster entfernen

@@ -135,7 +135,7 @@ drill-failback-later = Zurückverlegen mit: { $command }
 drill-missed = verfehlt (Ziel: { $seconds } s)
 drill-no-rto = kein Ziel
 drill-outage = längste Zeit ohne Antwort
-drill-predicted = Die alte Kopie hat { $stop } zum Stoppen. Dann startet der Standby. { $rto ->
+drill-predicted = { $order } { $rto ->
     [0] Das Fachverfahren hat kein Ziel für die RTO.
    *[other] Ziel für die RTO: { $rto } s.
 }
@@ -167,7 +167,7 @@ lease-never = noch keine
 lease-open = offen (Lease-Generation { $generation })
 mode-exclusive = exklusiv ({ $level })
 mode-parallel = parallel ({ $copies })
-move-loses-nothing = Es gehen keine Daten verloren: Die alte Kopie stoppt, bevor die neue startet.
+move-loses-nothing = Es gehen keine Daten verloren. { $order }
 move-emergency = Kein Wartungsfenster ist offen, darum wird dies ein Notfall-Change. Er muss danach geprüft werden.
 move-plan = Plan für { $workload } (Log-Index { $index }):
 move-target = nach { $cluster }, sobald die alte Kopie gestoppt ist
@@ -200,10 +200,6 @@ progress-person = Sie entscheiden über den Failover. Er startet mit: verbund fa
 status-placing-nowhere = { $workload }: läuft nicht; { $waiting }
 status-placing-waits = { $workload }: { $waiting }
 status-placing-awaits = { $workload }: { $reason } ({ $name }). { $decision }
-status-placing-awaits-more = { $count ->
-    [one] eine weitere Entscheidung steht aus
-   *[other] { $count } weitere Entscheidungen stehen aus
-}: verbund get incidents --open
 status-placing-unreviewed = { $count ->
     [one] ein Notfall-Change ist noch zu prüfen: verbund close change { $name } --review TEXT
    *[other] { $count } Notfall-Changes sind noch zu prüfen, zuerst: verbund close change { $name } --review TEXT
@@ -215,10 +211,6 @@ action-hand-over = übergibt das Fachverfahren { $workload } an { $organisation 
 about-hand-over = { $workload } an { $organisation } übergeben
 hand-over-means = { $organisation } betreibt danach { $workload } und entscheidet damit, welche Programme seine Daten und seine { $secrets } Geheimnisse bekommen. Zustimmen müssen { $need } Koordinatoren und eine Person, die für { $organisation } Fachverfahren betreiben darf.
 confirm-hand-over = Dies vorschlagen?
-status-placing-more = { $count ->
-    [one] ein weiteres Fachverfahren wartet: verbund get placements
-   *[other] { $count } weitere Fachverfahren warten: verbund get placements
-}
 capacity-is-lost = ist ausgefallen
 status-placing-unheard = Cluster { $cluster }: sein Agent hat noch nichts gemeldet. Ihn starten oder sein Log prüfen
 status-placing-silent = Cluster { $cluster }: { $why }. Den Agenten prüfen. Exklusive Fachverfahren auf dem Cluster stoppen von selbst, wenn seine Lease endet
@@ -441,9 +433,26 @@ silence-agent = keine Meldung des Agenten seit { $since }
 silence-agent-never = sein Agent hat noch nichts gemeldet
 copy-unknown = unbekannt: { $why }
 copy-leaves = stoppt, sobald die neue läuft
-move-overlaps = Es gehen keine Daten verloren: Die neue Kopie startet, bevor die alte stoppt. Kurz laufen beide.
+move-overlaps = Die neue Kopie startet, bevor die alte stoppt. Kurz laufen beide.
 status-placing-unread = der Zustand der Fachverfahren ist unbekannt, weil er nicht lesbar ist ({ $reason }). Den ganzen Fehler zeigt: verbund get placements
 document-unknown-near = { $field } gibt es nicht. Ist { $near } gemeint?
 plan-new = neu
 plan-place-stays = es läuft weiter, wo es läuft
 status-placing-lost = { $workload }: läuft nicht; { $waiting }. Der Standort ist ausgefallen und kann das nicht bestätigen. Weiß sein Plattformbetreiber sicher, dass die Kopie dort gestoppt ist, führt er aus: { $command }
+status-several-down = { $count } Fachverfahren stehen aus demselben Grund still ({ $workloads }). Das erste: { $first }
+status-several = { $count } Fachverfahren haben dasselbe Problem ({ $workloads }). Das erste: { $first }
+status-site-down = { $count ->
+    [one] Ein Fachverfahren steht still, weil { $site } ausgefallen ist (seit { $since }).
+   *[other] { $count } Fachverfahren stehen still, weil { $site } ausgefallen ist (seit { $since }).
+}
+status-site-no-room = { $count ->
+    [one] Für { $workload } hat kein Cluster Platz. Den Standort zurückholen oder Platz schaffen (verbund why { $workload })
+   *[other] Für { $count } davon hat kein Cluster Platz. Den Standort zurückholen oder Platz schaffen (verbund why { $workload })
+}
+status-site-next = Den Standort zurückholen oder einen Failover starten (verbund failover { $workload })
+move-standby = Danach liegt sein Standby auf { $cluster }.
+move-no-standby = Danach hat { $workload } keinen Standby, weil kein Cluster passt.
+drill-stops-first = Die alte Kopie hat { $stop } zum Stoppen. Dann startet der Standby.
+drill-starts-first = Der Standby startet. Dann hat die alte Kopie { $stop } zum Stoppen.
+move-stops-first = Die alte Kopie stoppt, bevor die neue startet.
+move-unchecked = { $order } Verbund prüft nicht, ob diese Daten dort angekommen sind: { $objects }.

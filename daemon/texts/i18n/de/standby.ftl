@@ -89,7 +89,6 @@ standby-drill = begann vor { $ago } ({ $time }); das Ergebnis steht in ihrem Ber
 standby-drill-none = keine unter den letzten Changes des Fachverfahrens. Zum Üben: { $command }
 
 status-standby = Standby von { $workload } ({ $subject }): { $gap }
-status-standby-more = Weitere Standbys mit einer Lücke: { $count }. Zum Prüfen: verbund describe standby FACHVERFAHREN
 
 page-standby = Bereitschaft für einen Failover
 page-standby-note = Hinweis

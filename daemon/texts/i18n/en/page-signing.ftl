@@ -9,8 +9,8 @@ page-yours-is-not-last = { $missing ->
 }
 page-you-signed = You have signed. The exclusion is not in force yet
 page-still-missing = { $missing ->
-    [one] One signature is missing. Call another coordinator now, who finds the exclusion in the overview under "Waits for me".
-   *[other] { $missing } signatures are missing. Call the other coordinators now, who find the exclusion in the overview under "Waits for me".
+    [one] One signature is missing. Call another coordinator now, who finds the exclusion in the overview under "Waits for you".
+   *[other] { $missing } signatures are missing. Call the other coordinators now, who find the exclusion in the overview under "Waits for you".
 }
 page-waits-for-coordinators = { $missing ->
     [one] Not in force yet: the signature of one coordinator is missing

@@ -10,12 +10,10 @@ page-change-windows = Edit maintenance windows and freezes
 
 page-cluster-not = not ready: { $why } (measured { $age } ago)
 page-cluster-cordoned = in maintenance, measured { $age } ago
-page-lease-open = lease generation { $generation }, since { $since }
-page-lease-closed = lease generation { $generation }, closed since { $since }
 page-maintenance = Maintenance
-page-maintenance-text = During maintenance, this cluster gets no new workloads. Those that run there continue. To empty the cluster, move them one by one.
+page-maintenance-text = During maintenance, this cluster gets no new workloads. Those that run there continue, unless you drain it.
 page-maintenance-is-on = This cluster is in maintenance and gets no new workloads. Those that run there continue.
-page-maintenance-site = { $cordoned } of { $all } clusters are in maintenance and get no new workloads. Those that run there continue.
+page-maintenance-site = Clusters in maintenance: { $cordoned } of { $all }. They get no new workloads. Those that run there continue.
 page-maintenance-begin = Start maintenance
 page-maintenance-end = End maintenance
 page-remove-cluster = Remove the cluster

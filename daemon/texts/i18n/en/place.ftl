@@ -135,7 +135,7 @@ drill-failback-later = To move it back, run: { $command }
 drill-missed = missed (goal: { $seconds } s)
 drill-no-rto = no goal
 drill-outage = longest time without an answer
-drill-predicted = The old copy has { $stop } to stop. Then the standby starts. { $rto ->
+drill-predicted = { $order } { $rto ->
     [0] The workload has no goal for the RTO.
    *[other] Goal for the RTO: { $rto } s.
 }
@@ -167,7 +167,7 @@ lease-never = none yet
 lease-open = open (lease generation { $generation })
 mode-exclusive = exclusive ({ $level })
 mode-parallel = parallel ({ $copies })
-move-loses-nothing = No data is lost: the old copy stops before the new one starts.
+move-loses-nothing = No data is lost. { $order }
 move-emergency = No maintenance window is open, so this becomes an emergency change. It must be reviewed afterwards.
 move-plan = Plan for { $workload } (log index { $index }):
 move-target = to { $cluster }, as soon as the old copy has stopped
@@ -200,10 +200,6 @@ progress-person = You decide when it fails over. Run: verbund failover { $worklo
 status-placing-nowhere = { $workload }: not running; { $waiting }
 status-placing-waits = { $workload }: { $waiting }
 status-placing-awaits = { $workload }: { $reason } ({ $name }). { $decision }
-status-placing-awaits-more = { $count ->
-    [one] one more decision is needed
-   *[other] { $count } more decisions are needed
-}: verbund get incidents --open
 status-placing-unreviewed = { $count ->
     [one] one emergency change must still be reviewed: verbund close change { $name } --review TEXT
    *[other] { $count } emergency changes must still be reviewed, first: verbund close change { $name } --review TEXT
@@ -215,10 +211,6 @@ action-hand-over = hands the workload { $workload } over to { $organisation }, b
 about-hand-over = handing { $workload } over to { $organisation }
 hand-over-means = { $organisation } then runs { $workload }, and so decides which programs get its data and its { $secrets } secrets. { $need } coordinators must approve, and a person who may run workloads for { $organisation }.
 confirm-hand-over = Propose this?
-status-placing-more = { $count ->
-    [one] one more workload is waiting: verbund get placements
-   *[other] { $count } more workloads are waiting: verbund get placements
-}
 capacity-is-lost = is lost
 status-placing-unheard = cluster { $cluster }: its agent has not reported yet. Start it, or check its log
 status-placing-silent = cluster { $cluster }: { $why }. Check the agent. Exclusive workloads on the cluster stop by themselves when its lease ends
@@ -441,9 +433,26 @@ silence-agent = no report from the agent since { $since }
 silence-agent-never = its agent has not reported yet
 copy-unknown = unknown: { $why }
 copy-leaves = stops once the new one runs
-move-overlaps = No data is lost: the new copy starts before the old one stops. Both run for a moment.
+move-overlaps = The new copy starts before the old one stops. Both run for a moment.
 status-placing-unread = the state of the workloads is unknown, because it cannot be read ({ $reason }). To see the full error, run: verbund get placements
 document-unknown-near = { $field } does not exist. Did you mean { $near }?
 plan-new = new
 plan-place-stays = it stays where it is
 status-placing-lost = { $workload }: not running; { $waiting }. The site is lost, so it cannot confirm that. If its Plattformbetreiber is certain that the copy has stopped there, run: { $command }
+status-several-down = { $count } workloads are down for the same reason ({ $workloads }). The first: { $first }
+status-several = { $count } workloads need attention for the same reason ({ $workloads }). The first: { $first }
+status-site-down = { $count ->
+    [one] One workload is down because { $site } is lost (since { $since }).
+   *[other] { $count } workloads are down because { $site } is lost (since { $since }).
+}
+status-site-no-room = { $count ->
+    [one] No cluster has room for { $workload }. Bring the site back, or make room (verbund why { $workload })
+   *[other] No cluster has room for { $count } of them. Bring the site back, or make room (verbund why { $workload })
+}
+status-site-next = Bring the site back, or start a failover (verbund failover { $workload })
+move-standby = Afterwards its standby is on { $cluster }.
+move-no-standby = Afterwards { $workload } has no standby, because no cluster fits.
+drill-stops-first = The old copy has { $stop } to stop. Then the standby starts.
+drill-starts-first = The standby starts. Then the old copy has { $stop } to stop.
+move-stops-first = The old copy stops before the new one starts.
+move-unchecked = { $order } Verbund does not check whether this data has arrived there: { $objects }.

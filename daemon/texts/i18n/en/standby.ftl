@@ -89,7 +89,6 @@ standby-drill = began { $ago } ago ({ $time }); its report has the result
 standby-drill-none = none among its recent changes. Run: { $command }
 
 status-standby = Standby of { $workload } ({ $subject }): { $gap }
-status-standby-more = Further standbys with a gap: { $count }. To check one, run: verbund describe standby WORKLOAD
 
 page-standby = Readiness for a failover
 page-standby-note = note

@@ -8,7 +8,7 @@ use verbund_model::resource::Placement;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::changes::cordon;
 use verbund_operations::drain::{
-    Agreement, CopyMove, Course, Drain, bring_back, carry_out, ended, moved_away, plan, put_all_back,
+    Agreement, CopyMove, Drain, bring_back, carry_out, ended, moved_away, plan, put_all_back,
 };
 use verbund_operations::placing;
 use verbund_operations::silence::{self, Silences};
@@ -146,13 +146,7 @@ fn preview(drain: &Drain, paint: Paint) -> String {
     }
     let mut table = Table::new(vec![t!("column-workload"), t!("column-copy"), t!("column-to"), t!("column-course")]);
     for copy in &drain.copies {
-        let course = match (copy.reason(), copy.course) {
-            (Some(reason), _) => Cell::marked(Tone::Bad, reason),
-            (None, Course::StopsFirst) => t!("drain-stops-first").into(),
-            (None, Course::KeepsServing) => t!("drain-keeps-serving").into(),
-            (None, Course::Reserved) => t!("drain-reserved").into(),
-            (None, Course::UnderWay) => t!("drain-under-way").into(),
-        };
+        let course = copy.reason().map_or_else(|| copy.course.text().into(), |reason| Cell::marked(Tone::Bad, reason));
         let to = copy.to.as_ref().map_or_else(|| "-".to_owned(), ClusterName::to_string);
         table.row(vec![copy.workload.to_string().into(), placing::role(copy.role).into(), to.into(), course]);
     }

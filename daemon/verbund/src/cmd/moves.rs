@@ -6,7 +6,7 @@ use verbund_model::resource::CopyRole;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, Command, WorkloadName};
 use verbund_operations::database::{self, Successor};
-use verbund_operations::moves::{Known, alive, known, losses, order_of_copies, successor, without};
+use verbund_operations::moves::{Known, alive, known, losses, order_of_copies, standby_after, successor, without};
 use verbund_operations::placing;
 use verbund_operations::progress::Goal;
 use verbund_operations::volumes::Without;
@@ -32,6 +32,7 @@ pub async fn failover(app: &App, args: Failover) -> Result<Exit, Failure> {
         None => {
             let dry = client.plan_move(&workload, Move::Failover, to.as_ref()).await?.value;
             say(&predicted(&known, &dry));
+            standby_after(&client, &known.0, Move::Failover, to.as_ref()).await.iter().for_each(|text| say(text));
             (without(&client, &known, &dry, &say).await, successor(&client, &known.0, &dry).await?)
         }
     };
@@ -102,6 +103,7 @@ async fn planned_move(
     }
     let dry = client.plan_move(workload, how, to).await?.value;
     say(&predicted(&known, &dry));
+    standby_after(client, &known.0, how, to).await.iter().for_each(|text| say(text));
     let without = without(client, &known, &dry, &say).await;
     say(&without.as_ref().map_or_else(|| order_of_copies(&known.0), Without::text));
     timely(&dry, &command)?;

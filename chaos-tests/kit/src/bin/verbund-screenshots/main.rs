@@ -129,6 +129,10 @@ async fn main() -> Result<()> {
     let pages = [
         "/",
         "/workloads",
+        "/new",
+        "/todo",
+        "/search?q=melde",
+        "/administration",
         "/workloads/melderegister",
         "/workloads/melderegister/move?how=failover",
         "/workloads/melderegister/move?how=drill",
@@ -139,6 +143,7 @@ async fn main() -> Result<()> {
         "/sites/s1",
         "/sites/s1/add-cluster",
         &format!("/clusters/{cluster}"),
+        &format!("/clusters/{cluster}/drain"),
         "/people",
         "/people/o1",
         "/people/o1/admin",

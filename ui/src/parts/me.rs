@@ -1,0 +1,42 @@
+//! Who the user is, so that pages offer only what the user may do. The federation checks each change itself.
+
+use std::rc::Rc;
+
+use verbund_model::OrgName;
+use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, Site, UserRole};
+use verbund_model::view::Kind;
+
+use crate::WebUi;
+
+/// The user's organisation and roles. Coordinators have neither.
+#[derive(Default)]
+pub struct Me {
+    pub organisation: Option<OrgName>,
+    pub roles: Vec<Rc<RoleBinding>>,
+}
+
+impl Me {
+    pub fn of(ui: &WebUi) -> Self {
+        let key = ui.live.one_typed::<RegisteredKey>(Kind::Key, &ui.key.to_string());
+        let Some(KeyOwner::User { organisation, user }) = key.as_ref().map(|key| &key.owner) else {
+            return Self::default();
+        };
+        let mut roles = ui.live.typed::<RoleBinding>(Kind::RoleBinding);
+        roles.retain(|one| one.organisation == *organisation && one.user == *user);
+        Self { organisation: Some(organisation.clone()), roles }
+    }
+
+    /// Returns the organisation whose workloads the user may change.
+    pub fn runs_workloads_of(&self) -> Option<&OrgName> {
+        let role = self.roles.iter().find(|one| one.role == UserRole::Softwarebetreiber && one.sites.is_empty());
+        role.map(|one| &one.organisation)
+    }
+
+    /// Returns true if the user may change a site and its clusters.
+    pub fn operates(&self, site: &Site) -> bool {
+        let covers = |one: &RoleBinding| one.sites.is_empty() || one.sites.contains(&site.name);
+        site.standing.is_member()
+            && self.organisation.as_ref() == Some(&site.organisation)
+            && self.roles.iter().any(|one| one.role == UserRole::Plattformbetreiber && covers(one))
+    }
+}

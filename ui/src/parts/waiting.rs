@@ -1,0 +1,112 @@
+//! What waits for the user, and what waits for others. Matters with one cause have one entry.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use verbund_model::OrgName;
+use verbund_model::resource::{Action, ChangeKind, ChangeTicket, Proposal};
+use verbund_model::view::Kind;
+use verbund_operations::status::{Waiting, Waits, is_excluded};
+use verbund_operations::upgrade;
+use verbund_texts::{local_of, t};
+
+use crate::WebUi;
+use crate::html::{Block, Cell, Section, Table, Tone};
+use crate::parts::me::Me;
+use crate::parts::{decides, path, reviews, section};
+
+/// The open matters, as rows of a table.
+#[derive(Default)]
+pub struct ToDo {
+    pub waiting: Waiting,
+    pub mine: Vec<Vec<Cell>>,
+    others: Vec<Vec<Cell>>,
+    /// The emergency changes that the user must review, by their cause.
+    pub reviews: BTreeMap<String, Vec<Rc<ChangeTicket>>>,
+    /// The hand-overs that wait for the user, by the organisation that takes the workloads.
+    pub hand_overs: BTreeMap<OrgName, Vec<Rc<Proposal>>>,
+}
+
+impl ToDo {
+    pub async fn read(ui: &WebUi) -> Self {
+        if ui.live.last_status().is_none_or(|last| is_excluded(&last.status)) {
+            return Self::default();
+        }
+        let (waiting, mut all) = (Waiting::read(&ui.live).await, Self::default());
+        all.add_proposals(ui, &waiting.proposals);
+        let kinds = [
+            (t!("status-admission"), "/admissions", &waiting.sites),
+            (t!("status-exception"), "/exceptions", &waiting.exceptions),
+            (t!("status-evidence"), "/evidence", &waiting.evidence),
+            (t!("status-task"), "/tasks", &waiting.tasks),
+        ];
+        for (what, page, waits) in kinds {
+            for one in waits {
+                all.add(one.mine, Cell::link(what.as_str(), path(page, &one.name)), one.text.clone(), &one.since);
+            }
+        }
+        if let Some(text) = ui.live.formats().as_ref().and_then(upgrade::waits) {
+            all.add(decides(ui), Cell::link(t!("status-upgrade"), "/coordinators#upgrade"), text, "-");
+        }
+        all.add_reviews(ui);
+        Self { waiting, ..all }
+    }
+
+    fn add(&mut self, is_mine: bool, what: Cell, text: String, since: &str) {
+        let rows = if is_mine { &mut self.mine } else { &mut self.others };
+        rows.push(vec![what, text.into(), local_of(since).into()]);
+    }
+
+    fn add_proposals(&mut self, ui: &WebUi, proposals: &[Waits]) {
+        let mut hand_overs = BTreeMap::<(bool, OrgName), Vec<_>>::new();
+        for one in proposals {
+            if let Some(proposal) = ui.live.one_typed::<Proposal>(Kind::Proposal, &one.name)
+                && let Action::HandOverWorkload { organisation, .. } = &proposal.action
+            {
+                hand_overs.entry((one.mine, organisation.clone())).or_default().push((one, proposal));
+                continue;
+            }
+            let what =
+                if one.urgent { Cell::marked(Tone::Bad, t!("page-exclusion")) } else { t!("status-proposal").into() };
+            self.add(one.mine, what.to(path("/proposals", &one.name)), one.text.clone(), &one.since);
+        }
+        for ((is_mine, organisation), all) in hand_overs {
+            let (first, count) = (all[0].0, all.len());
+            let to = if is_mine { "/todo#hand-overs".to_owned() } else { path("/proposals", &first.name) };
+            let text = t!("page-hand-over-count", count = count, organisation = organisation.as_str());
+            self.add(is_mine, Cell::link(t!("page-hand-over"), to), text, &first.since);
+            if is_mine {
+                self.hand_overs.insert(organisation, all.into_iter().map(|(_, proposal)| proposal).collect());
+            }
+        }
+    }
+
+    fn add_reviews(&mut self, ui: &WebUi) {
+        let me = Me::of(ui);
+        let Some(own) = me.runs_workloads_of() else { return };
+        let mut by_cause: BTreeMap<String, Vec<Rc<ChangeTicket>>> = BTreeMap::new();
+        for change in ui.live.typed::<ChangeTicket>(Kind::Change) {
+            if change.kind == ChangeKind::Emergency && !change.closed && change.organisation == *own {
+                by_cause.entry(change.description.clone()).or_default().push(change);
+            }
+        }
+        for (description, changes) in &by_cause {
+            let first = ui.live.one(Kind::Change, changes[0].name.as_str());
+            let text = t!("page-reviews-count", count = changes.len(), cause = reviews::cause(ui, description));
+            let since = first.as_ref().map_or("-", |first| &first.metadata.created);
+            self.add(true, Cell::link(t!("page-reviews"), "/todo#reviews"), text, since);
+        }
+        self.reviews = by_cause;
+    }
+
+    /// Lists what waits for the user, then what waits for others.
+    pub fn sections(&self) -> Vec<Section> {
+        let list = |id, caption: String, rows: &[Vec<Cell>]| {
+            let head = vec![t!("page-what"), t!("page-state"), t!("column-since")];
+            let table = Table { caption: caption.clone(), head, rows: rows.to_vec(), empty: t!("page-nothing-waits") };
+            section(id, caption, vec![Block::Table(table)])
+        };
+        let others = (!self.others.is_empty()).then(|| list("waiting-others", t!("page-waiting-others"), &self.others));
+        [list("waiting", t!("page-waiting-me"), &self.mine)].into_iter().chain(others).collect()
+    }
+}

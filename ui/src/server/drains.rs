@@ -1,0 +1,62 @@
+//! Drains of clusters, and the moves back. They run in the background, so that the user can leave the page.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use tokio::sync::Notify;
+use verbund_client::failure::Failure;
+use verbund_model::ClusterName;
+use verbund_operations::drain::CopyMove;
+use verbund_texts::t;
+
+use crate::WebUi;
+
+/// The last drain of each cluster.
+#[derive(Default)]
+pub struct Drains(RefCell<BTreeMap<ClusterName, Rc<Job>>>);
+
+#[derive(Default)]
+pub struct Job {
+    /// Number of copies that leave the cluster. `None` if the copies move back to it.
+    pub leaving: Option<usize>,
+    /// Once notified, no further move begins.
+    pub stop: Notify,
+    /// `None` while it runs.
+    pub ended: RefCell<Option<Result<Vec<CopyMove>, Failure>>>,
+}
+
+impl Drains {
+    pub fn of(&self, cluster: &ClusterName) -> Option<Rc<Job>> {
+        self.0.borrow().get(cluster).cloned()
+    }
+
+    /// Forgets the last result. Fails while copies are being moved.
+    pub fn forget(&self, cluster: &ClusterName) -> Result<(), Failure> {
+        if self.of(cluster).is_some_and(|job| job.ended.borrow().is_none()) {
+            return Err(Failure::new(t!("page-drain-runs", cluster = cluster.to_string())));
+        }
+        self.0.borrow_mut().remove(cluster);
+        Ok(())
+    }
+}
+
+impl WebUi {
+    /// Starts moving copies. Fails while copies of this cluster are being moved.
+    pub fn start_moving(
+        &self,
+        cluster: &ClusterName,
+        leaving: Option<usize>,
+        work: impl AsyncFnOnce(&Self, &Notify) -> Result<Vec<CopyMove>, Failure> + 'static,
+    ) -> Result<(), Failure> {
+        self.drains.forget(cluster)?;
+        let job = Rc::new(Job { leaving, ..Job::default() });
+        self.drains.0.borrow_mut().insert(cluster.clone(), Rc::clone(&job));
+        self.spawn(async move |ui| {
+            let ended = work(ui, &job.stop).await;
+            job.ended.replace(Some(ended));
+            ui.live.changed();
+        });
+        Ok(())
+    }
+}

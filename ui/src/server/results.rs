@@ -1,0 +1,78 @@
+//! Submits changes, and tells their result on the next page.
+
+use std::cell::RefCell;
+
+use verbund_client::failure::Failure;
+use verbund_client::{Change, now};
+use verbund_model::resource::Millis;
+use verbund_model::{Accepted, Command};
+use verbund_operations::changes::change;
+use verbund_texts::t;
+
+use crate::WebUi;
+use crate::html::{Block, Tone};
+
+/// How long a result is shown.
+const SHOWN_MS: Millis = 20_000;
+
+/// The result of the last form.
+#[derive(Default)]
+pub struct Results {
+    message: RefCell<Option<Block>>,
+    /// The path of the page that shows it, and until when.
+    shown: RefCell<(String, Millis)>,
+}
+
+impl Results {
+    pub fn clear(&self) {
+        self.message.take();
+    }
+
+    pub fn tell(&self, tone: Tone, text: String) {
+        self.message.replace(Some(Block::alert(tone, text)));
+    }
+
+    /// Shows the result on the page at this address.
+    pub fn show_at(&self, address: &str) {
+        let path = address.split('#').next().unwrap_or_default();
+        self.shown.replace((path.to_owned(), now() + SHOWN_MS));
+    }
+
+    /// Returns the message for the page at `path`.
+    pub fn at(&self, path: &str) -> Option<Block> {
+        let shown = self.shown.borrow();
+        self.message.borrow().clone().filter(|_| shown.0 == path && now() < shown.1)
+    }
+}
+
+impl WebUi {
+    pub async fn write(&self, about: impl Into<String>, command: Command) -> Result<Accepted, Failure> {
+        self.write_if(change(about.into(), command)).await
+    }
+
+    pub async fn write_if(&self, change: Change) -> Result<Accepted, Failure> {
+        let about = change.about.clone();
+        let accepted = self.client.write_if(change).await?;
+        match &accepted {
+            Accepted::Waiting { have, need, .. } => {
+                self.results.tell(Tone::Info, t!("page-done-waits", about = about, have = *have, need = *need));
+            }
+            _ => self.results.tell(Tone::Good, t!("page-done", about = about)),
+        }
+        Ok(accepted)
+    }
+
+    /// Submits independent changes, and tells `done`. If some fail, the error says how many succeeded.
+    pub async fn write_all(&self, changes: Vec<Change>, done: String) -> Result<(), Failure> {
+        let results = self.client.write_all(changes).await?;
+        let (all, accepted) = (results.len(), results.iter().filter(|result| result.is_ok()).count());
+        match results.into_iter().find_map(Result::err) {
+            Some(failure) if accepted > 0 => Err(failure.remedy(t!("page-done-partly", done = accepted, all = all))),
+            Some(failure) => Err(failure),
+            None => {
+                self.results.tell(Tone::Good, done);
+                Ok(())
+            }
+        }
+    }
+}
