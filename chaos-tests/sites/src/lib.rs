@@ -25,6 +25,7 @@ pub mod fencing;
 mod interrupt;
 mod interval;
 mod kubernetes;
+pub mod operator;
 pub mod restarts;
 mod sink;
 mod workload;

@@ -9,9 +9,10 @@ use verbund_model::resource::{ReplicaState, Waiting};
 
 use super::case::Outcome;
 use super::history::accepted_after;
-use super::trial::{ANSWER_TIMEOUT, Roles, Trial, until};
+use super::trial::{ANSWER_TIMEOUT, Roles, Trial};
 use super::workload::{KEPT_SEGMENTS, NAME};
 use crate::failover::Loss;
+use crate::operator::until;
 
 /// How long the client writes after the first answer before a test starts programs. CloudNativePG restarts PostgreSQL once after
 /// a promotion, and that gap counts, too.

@@ -19,13 +19,10 @@ use super::history::{self, Acknowledged};
 use super::resolver::Resolver;
 use super::workload::{self, NAME, PORT};
 use crate::Federation;
+use crate::operator::{self, OPERATOR, until};
 
-/// How long a step may take. The longest ones copy the database on a busy machine.
-pub(super) const STEP_TIMEOUT: Duration = Duration::from_secs(240);
 /// How long a step may leave the client without an answer before the case fails. The goals are far below it.
 pub(super) const ANSWER_TIMEOUT: Duration = Duration::from_secs(90);
-/// Context of the workload's operator. It uses the site without a cluster, which is never lost.
-const OPERATOR: &str = "operator";
 /// Number and size in GiB of each site's volumes.
 const VOLUMES: (usize, u32) = (8, 4);
 
@@ -45,20 +42,6 @@ pub(super) struct Roles {
     pub(super) standby: usize,
 }
 
-/// Waits until `look` succeeds. Checks only once a second, because each check starts programs, which would slow the sites down.
-pub(super) async fn until<T>(what: &str, mut look: impl AsyncFnMut() -> Result<T>) -> Result<T> {
-    let start = Instant::now();
-    loop {
-        match look().await {
-            Ok(value) => return Ok(value),
-            Err(last) if start.elapsed() > STEP_TIMEOUT => {
-                return Err(last.context(format!("{what}: not within {STEP_TIMEOUT:?}")));
-            }
-            Err(_) => tokio::time::sleep(Duration::from_secs(1)).await,
-        }
-    }
-}
-
 /// A federation of two sites with clusters and a third voter, and a client that writes to both sites.
 #[derive(Debug)]
 pub struct Trial {
@@ -74,21 +57,7 @@ pub struct Trial {
 impl Trial {
     /// Activates all log formats, delegates a zone, and gives the clusters Services and volumes. They have no operator yet.
     pub async fn prepare(federation: Federation) -> Result<Self> {
-        let witness = federation.without_cluster().context("the test needs a third site, which only votes")?;
-        let site = &federation.kit.sites[witness];
-        let (address, data) = (site.admin_address(), site.data_dir().display().to_string());
-        let key = format!("file:{}", federation.cli().path(&format!("admin-{}", federation.organisation())).display());
-        federation.cli().run(&[
-            "context",
-            "add",
-            OPERATOR,
-            "--address",
-            &address,
-            "--data-dir",
-            &data,
-            "--key",
-            &key,
-        ])?;
+        operator::add_context(&federation)?;
         federation.kit.switch_all_on()?;
         let mut sites = Vec::new();
         for member in (0..federation.kit.sites.len()).filter(|member| federation.has_cluster(*member)) {

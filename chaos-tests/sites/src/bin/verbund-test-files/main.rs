@@ -3,23 +3,21 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use anyhow::{Context as _, Result, ensure};
 use clap::Parser;
 use futures::future::try_join_all;
 use verbund_kit::bench;
+use verbund_sites::operator::{self, OPERATOR};
 use verbund_sites::{Federation, Guards, Plan, or_interrupted};
 use verbund_testbed::{Image, ImageFile, Site};
 
 const NAME: &str = "verbund-test-files";
 const WORKLOAD: &str = "akten";
-/// Context of the workload's operator. It uses the site without a cluster, which is never lost.
-const OPERATOR: &str = "operator";
 const IMAGE: &str = "verbund.de/testbed/files:1";
 /// Stands in for the application. It writes a file a second after it is told to stop.
 const APPLICATION: &str = "trap 'sleep 1; echo $VERBUND_CLUSTER > /files/stopped; exit' TERM; sleep 86400 & wait";
-const STEP_TIMEOUT: Duration = Duration::from_secs(240);
 
 /// Tests that files follow a workload to its standby, with the manifests of the manual. Needs root.
 #[derive(Parser)]
@@ -77,10 +75,7 @@ async fn prepare(federation: &Federation, image: &Image) -> Result<()> {
         site.start_services().await
     }))
     .await?;
-    let (cli, site) = (federation.cli(), &federation.kit.sites[2]);
-    let (address, data) = (site.admin_address(), site.data_dir().display().to_string());
-    let key = format!("file:{}", cli.path(&format!("admin-{}", federation.organisation())).display());
-    cli.run(&["context", "add", OPERATOR, "--address", &address, "--data-dir", &data, "--key", &key]).map(drop)
+    operator::add_context(federation)
 }
 
 fn verbund(federation: &Federation, arguments: &[&str]) -> Result<String> {
@@ -189,18 +184,9 @@ async fn shows(step: &str, site: &Site, name: &str, script: &str, wanted: &str) 
 }
 
 /// Checks once a second until `look` succeeds, and prints how long that took.
-async fn until<T>(step: &str, mut look: impl AsyncFnMut() -> Result<T>) -> Result<T> {
+async fn until<T>(step: &str, look: impl AsyncFnMut() -> Result<T>) -> Result<T> {
     let start = Instant::now();
-    loop {
-        match look().await {
-            Ok(value) => {
-                println!("{step}: after {:.0} s", start.elapsed().as_secs_f64());
-                return Ok(value);
-            }
-            Err(last) if start.elapsed() > STEP_TIMEOUT => {
-                return Err(last.context(format!("{step}: not within {STEP_TIMEOUT:?}")));
-            }
-            Err(_) => tokio::time::sleep(Duration::from_secs(1)).await,
-        }
-    }
+    let value = operator::until(step, look).await?;
+    println!("{step}: after {:.0} s", start.elapsed().as_secs_f64());
+    Ok(value)
 }
