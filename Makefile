@@ -32,7 +32,7 @@ help:
 	@echo "make test-fencing   test RUNS=10 times that an exclusive workload never runs twice despite faults (root)"
 	@echo "make test-restarts  test TIMES=10 times that restarts of daemons, agents and API servers do not affect workloads (root)"
 	@echo "make test-update    update a federation of the first release site by site, with RATE=200 writes per second"
-	@echo "make screenshots    save screenshots of verbund ui to OUT=DIR; AXE=axe.min.js checks accessibility; ONLY=TEXT selects pages by name"
+	@echo "make screenshots    save screenshots of verbund ui to OUT=DIR; AXE=axe.min.js checks accessibility; ONLY=TEXT selects pages by name; MANUAL=1 takes those of the manual"
 	@echo "make test-clients   test API clients generated for Python, Java, Go and TypeScript (needs all four)"
 	@echo "make test-tools     test Verbund behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server"
 	@echo "make test-charts    test that Nextcloud and Zammad run from their official charts, and move with their volumes (root)"
@@ -128,7 +128,7 @@ test-charts: prerequisites kubernetes helm
 
 screenshots: prerequisites
 	$(together) --bin verbund --bin verbund-screenshots
-	$(CARGO_TARGET_DIR)/debug/verbund-screenshots --out $(or $(OUT),$(CARGO_TARGET_DIR)/screenshots) $(if $(AXE),--axe $(AXE)) $(if $(ONLY),--only $(ONLY))
+	$(CARGO_TARGET_DIR)/debug/verbund-screenshots --out $(or $(OUT),$(CARGO_TARGET_DIR)/screenshots) $(if $(AXE),--axe $(AXE)) $(if $(ONLY),--only $(ONLY)) $(if $(MANUAL),--manual)
 
 test-packages: prerequisites kubernetes helm
 	@.ci/prerequisites deb image packages

@@ -88,6 +88,10 @@ pub async fn act(ui: &WebUi, path: &str, form: &Input) -> Result<Done, Failure> 
         }
         ["suspensions"] => suspensions::begin(ui, form).await.map(Done::Redirect),
         ["suspensions", "end"] => suspensions::end(ui, form).await.map(Done::Redirect),
+        ["coordinators", "sealing-key"] => {
+            ui.write_if(directive::sealed::register(&ui.client).await?).await?;
+            Ok(Done::Redirect("/coordinators".to_owned()))
+        }
         ["coordinators", "prove"] => {
             ui.write(t!("about-prove"), Command::ProveCoordinator {}).await?;
             Ok(Done::Redirect("/coordinators".to_owned()))
@@ -240,7 +244,7 @@ async fn exclude(ui: &WebUi, step: &str, form: &Input) -> Result<Done, Failure> 
         "second" => exclusion::second(ui, text).await.map(Done::Page),
         "sign" => {
             form.sure()?;
-            exclusion::sign(ui, text, form.has("file-only")).await
+            exclusion::sign(ui, form).await
         }
         "file" => {
             let number = directive::parse(&from_file(text.as_bytes())?)?.number;

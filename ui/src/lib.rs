@@ -38,6 +38,7 @@ use verbund_texts::{Lang, t};
 
 use crate::html::Page;
 use crate::server::answer::{self, Answer};
+use crate::server::charts::Charts;
 use crate::server::drains::Drains;
 use crate::server::gate::Gate;
 use crate::server::input;
@@ -62,6 +63,7 @@ struct WebUi {
     results: Results,
     drains: Drains,
     rejections: Rejections,
+    charts: Charts,
     /// This value, for work in the background.
     itself: Weak<Self>,
     /// Answers to recent forms by number, each with the path of the area to which it belongs.
@@ -105,6 +107,7 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
         results: Results::default(),
         drains: Drains::default(),
         rejections: Rejections::default(),
+        charts: Charts::default(),
         itself: itself.clone(),
         answers: RefCell::default(),
     });
@@ -252,7 +255,7 @@ impl WebUi {
             Ok(Some(page)) => self.page(page, &full),
             Ok(None) if !self.live.is_known() => self.page(pages::asking(), &full),
             Ok(None) => self.page(pages::nothing(&path), &full).with_status(hyper::StatusCode::NOT_FOUND),
-            Err(failure) => self.page(parts::failed(&failure), &full),
+            Err(failure) => self.page(parts::error_page(&failure), &full),
         }
     }
 

@@ -53,6 +53,7 @@ impl Ui {
         let port = Ports::free()?;
         let text = port.to_string();
         let mut command = cli.command(&["--context", context, "ui", "--no-browser", "--port", &text]);
+        command.envs(crate::helm().ok().map(|helm| ("VERBUND_HELM", helm)));
         let process = Process::spawn("verbund ui", &mut command, &cli.path(&format!("ui-{port}.log")))?;
         let said = || async {
             let log = process.log_tail();
@@ -268,9 +269,9 @@ impl Browser {
         self.command("POST", "/goog/cdp/execute", &json!({ "cmd": method, "params": params })).await
     }
 
-    /// Takes a screenshot of the whole page (PNG).
-    pub async fn picture(&self) -> Result<Vec<u8>> {
-        let picture = self.chromium("Page.captureScreenshot", &json!({ "captureBeyondViewport": true })).await?;
+    /// Takes a screenshot (PNG) of the whole page, or of its first screen.
+    pub async fn picture(&self, is_whole: bool) -> Result<Vec<u8>> {
+        let picture = self.chromium("Page.captureScreenshot", &json!({ "captureBeyondViewport": is_whole })).await?;
         Ok(data_encoding::BASE64.decode(picture["data"].as_str().unwrap_or_default().as_bytes())?)
     }
 

@@ -257,7 +257,8 @@ impl Federation {
         text("federation")
     }
 
-    fn add_context(&self, name: &str, site: usize, key: &str) -> Result<()> {
+    /// Creates a context that uses a site, and the key file with this name.
+    pub fn add_context(&self, name: &str, site: usize, key: &str) -> Result<()> {
         let (address, data) = (self.sites[site].admin_address(), self.sites[site].data_dir().display().to_string());
         let key = format!("file:{}", self.cli.path(key).display());
         let arguments = ["context", "add", name, "--address", &address, "--data-dir", &data, "--key", &key];

@@ -14,19 +14,20 @@ pub fn open_author(key: &KeyReference, passphrase: &PassphraseSource) -> Result<
     let path = match key {
         KeyReference::File(path) => path,
         KeyReference::Pkcs11(uri) => {
-            let key = Token::open(uri, passphrase)?.any_key(uri)?;
+            let token = Token::open(uri, passphrase)?;
+            let key = token.any_key(uri)?;
             if key.agrees() {
                 let (token, key) = (uri.token.clone(), uri.object.clone().unwrap_or_default());
                 let (found, wanted) = (t!("keys-word-sealing"), t!("keys-word-signing"));
                 return Err(TokenError::KeyType { token, key, found, wanted }.into());
             }
-            return Ok(Author::new(key));
+            return Ok(Author::in_token(token, key));
         }
     };
     let file = KeyFile::read(path)?;
     let what = t!("client-key-at", path = path.display().to_string());
     let passphrase = passphrase.obtain(&what, Asking::Existing)?;
-    Ok(Author::new(file.unlock(&passphrase)?))
+    Ok(Author::in_memory(file.unlock(&passphrase)?))
 }
 
 /// Returns the id of an author's key without opening it, or `None` if the key is in a token or does not exist.

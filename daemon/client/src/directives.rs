@@ -8,10 +8,12 @@ use verbund_api::ProblemKind;
 use verbund_api::port::{DirectiveView, Drawn, LogEndView, WantedExclusion};
 use verbund_machine::Impact;
 use verbund_model::SiteName;
+use verbund_model::resource::{Organisation, Site};
+use verbund_model::view::Kind;
 
 use super::read::escape;
 use super::routes::Routes;
-use super::{ApiError, Client, Http, now};
+use super::{ApiError, Client, Http, from_resource, now};
 use crate::failure::Failure;
 use crate::t;
 
@@ -75,24 +77,40 @@ impl Client {
         answer.map(|read| read.value).map_err(|error| error.failure(t!("directive-drawing")))
     }
 
-    /// Like [`Client::draw_up`], but prefers the answer of a site that will not be excluded, because an excluded one
-    /// could omit information. If no other site answers, also returns the name of the one that did.
-    pub async fn draw_up_elsewhere(
-        &self,
-        wanted: &WantedExclusion,
-    ) -> Result<(Drawn<Impact>, Option<SiteName>), Failure> {
-        let mut drawn = self.draw_up(wanted).await?;
-        for left in (0..self.routes.count()).rev() {
+    /// Turns to a site that an exclusion would not hit. Call it before [`Client::draw_up`], because that question would
+    /// warn such a site, and its answer could be false. If no other site answers, returns the name of the one that does.
+    pub async fn turn_from(&self, wanted: &WantedExclusion) -> Result<Option<SiteName>, Failure> {
+        let mut turns = self.routes.count().saturating_sub(1);
+        loop {
+            // These requests reveal nothing, and show which site answers.
+            let hit = self.sites_of(wanted).await?;
             let http = self.reader().await?;
-            let asked = http.site().await.filter(|site| drawn.impact.sites.contains(site));
-            if asked.is_none() || left == 0 {
-                return Ok((drawn, asked));
+            let answers = http.site().await.filter(|site| hit.contains(site));
+            if answers.is_none() || turns == 0 {
+                return Ok(answers);
             }
+            turns -= 1;
             self.routes.leave_quietly();
             http.turn_elsewhere().await;
-            drawn = self.draw_up(wanted).await?;
         }
-        Ok((drawn, None))
+    }
+
+    /// Returns the sites that an exclusion would hit.
+    async fn sites_of(&self, wanted: &WantedExclusion) -> Result<Vec<SiteName>, Failure> {
+        let sites: Vec<Site> =
+            self.list_stale(Kind::Site).await?.iter().map(from_resource).collect::<Result<_, _>>()?;
+        let mut owners = match wanted {
+            WantedExclusion::ExcludeSite { site, .. } => return Ok(vec![site.clone()]),
+            WantedExclusion::ExcludeOrganisation { organisation, .. } => vec![organisation.clone()],
+        };
+        let all = self.list_stale(Kind::Organisation).await?;
+        let mut others: Vec<Organisation> = all.iter().map(from_resource).collect::<Result<_, _>>()?;
+        while let Some(at) =
+            others.iter().position(|one| one.parent.as_ref().is_some_and(|above| owners.contains(above)))
+        {
+            owners.push(others.swap_remove(at).name);
+        }
+        Ok(sites.into_iter().filter(|site| owners.contains(&site.organisation)).map(|site| site.name).collect())
     }
 
     /// Returns the directives that the site holds.

@@ -3,6 +3,7 @@
 pub mod outlook;
 pub mod proposed;
 pub mod report;
+pub mod sealed;
 pub mod submit;
 
 use std::borrow::Borrow;

@@ -16,12 +16,12 @@ use verbund_machine::DryRun;
 use verbund_machine::planner::{ClusterReport, Reason};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{
-    Cluster, ClusterStanding, CopyRole, KeyOwner, Mode, Placement, RegisteredKey, RoleBinding, UserRole, Waiting,
-    Workload,
+    Cluster, ClusterStanding, CopyRole, KeyOwner, Mode, Placement, RegisteredKey, RoleBinding, Waiting, Workload,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, Command, OrgName, Refusal, SiteName, WorkloadName};
 
+use super::lists::runs_workloads;
 use super::volumes::{self, Without};
 use super::{from_resource, moves, placing, read_all, why};
 use crate::client::{Client, Move};
@@ -275,10 +275,7 @@ async fn operated(client: &Client) -> Result<Option<OrgName>, Failure> {
         return Ok(None);
     };
     let bindings: Vec<RoleBinding> = read_all(client, Kind::RoleBinding).await?;
-    let runs = |one: &RoleBinding| {
-        (&one.organisation, &one.user, one.role) == (&organisation, &user, UserRole::Softwarebetreiber)
-            && one.sites.is_empty()
-    };
+    let runs = |one: &RoleBinding| one.organisation == organisation && one.user == user && runs_workloads(one);
     Ok(bindings.iter().any(runs).then(|| organisation.clone()))
 }
 

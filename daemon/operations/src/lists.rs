@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use serde::de::DeserializeOwned;
-use verbund_model::resource::{KeyOwner, RegisteredKey};
+use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, UserRole};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{KeyId, OrgName};
 
@@ -64,4 +64,10 @@ pub fn organisation_of(key: &Resource) -> Option<OrgName> {
         KeyOwner::User { organisation, .. } => Some(organisation),
         _ => None,
     }
+}
+
+/// Returns true if a role binding lets its user change the workloads of its organisation.
+#[must_use]
+pub fn runs_workloads(binding: &RoleBinding) -> bool {
+    binding.role == UserRole::Softwarebetreiber && binding.sites.is_empty()
 }

@@ -2,6 +2,8 @@
 
 use verbund_agent_core::claims::{self, Way};
 use verbund_machine::DryRun;
+use verbund_machine::planner::Report;
+use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{Cluster, CopyRole, Lease, Mode, Placement, Presence, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
@@ -13,6 +15,7 @@ use super::{from_resource, placing};
 use crate::client::{Client, Move};
 use crate::failure::Failure;
 use crate::t;
+use crate::why;
 
 /// A workload and its placement.
 pub type Known = (Workload, Option<Placement>);
@@ -41,6 +44,25 @@ pub fn lacks_standby(workload: &Workload, after: &Placement) -> Option<String> {
     let has = |role| after.copies.iter().any(|copy| copy.role == role);
     let lacks = workload.spec.standby.is_some() && has(CopyRole::Active) && !has(CopyRole::Standby);
     lacks.then(|| t!("move-no-standby", workload = workload.name.to_string()))
+}
+
+/// Returns a warning for each workload that could not start on its standby, for example because it has grown. Each check
+/// costs a plan, so it checks only the first workloads.
+pub async fn unfit_standbys(client: &Client, workloads: impl IntoIterator<Item = WorkloadName>) -> Vec<String> {
+    const CHECKED: usize = 20;
+    let mut all = Vec::new();
+    for workload in workloads.into_iter().take(CHECKED) {
+        all.extend(client.why(&workload).await.ok().and_then(|report| unfit_standby(&report.value)));
+    }
+    all
+}
+
+fn unfit_standby(report: &Report) -> Option<String> {
+    let standby = report.clusters.iter().find(|one| one.holds == Some(CopyRole::Standby))?;
+    let reasons: Vec<String> = why::failed(standby).map(|one| verbund_errors::phrase(&one.to_phrase())).collect();
+    let (workload, cluster) = (report.workload.to_string(), standby.cluster.to_string());
+    (!reasons.is_empty())
+        .then(|| t!("standby-outgrown", workload = workload, cluster = cluster, reasons = reasons.join(" ")))
 }
 
 /// Describes the standby at the end of a move. Returns `None` if the workload demands none, or if the site does not tell.

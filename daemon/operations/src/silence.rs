@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use jiff::Timestamp;
 use serde_json::{Value, json};
 use verbund_api::Status;
 use verbund_api::silence::Silence;
@@ -16,7 +15,7 @@ use crate::client::Client;
 use crate::failure::Failure;
 use crate::lists::Lists;
 use crate::t;
-use verbund_texts::local;
+use verbund_texts::{local, millis_of};
 
 /// Fields that are added to the status of resources in lists. They are not part of the state.
 const SILENCE: &str = "silence";
@@ -25,7 +24,7 @@ const PLACEMENT: &str = "placement";
 /// Returns when a lease was closed, if it is closed.
 #[must_use]
 pub fn closed(lease: &Resource) -> Option<Millis> {
-    if lease.status["open"] == false { millis(&lease.metadata.changed) } else { None }
+    if lease.status["open"] == false { millis_of(&lease.metadata.changed) } else { None }
 }
 
 /// Describes why the last report may be outdated, and since when.
@@ -140,13 +139,9 @@ pub fn value(silence: &Silence) -> Value {
 fn parse(value: &Value) -> Option<Silence> {
     let mut value = value.clone();
     if let Some(since) = value["since"].as_str() {
-        value["since"] = json!(millis(since)?);
+        value["since"] = json!(millis_of(since)?);
     }
     serde_json::from_value(value).ok()
-}
-
-pub(crate) fn millis(time: &str) -> Option<Millis> {
-    u64::try_from(time.parse::<Timestamp>().ok()?.as_millisecond()).ok()
 }
 
 #[cfg(test)]

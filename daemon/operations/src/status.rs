@@ -83,7 +83,7 @@ pub struct StatusIssue {
     pub bad: bool,
     /// The problem and its remedy.
     pub text: String,
-    /// The same without the name under which the manual lists it, if it has one.
+    /// The text for the page, if that differs: without the name under which the manual lists it, or without a command.
     pub plain: Option<String>,
     /// The resource that it concerns, if there is one.
     pub about: Option<(Kind, String)>,

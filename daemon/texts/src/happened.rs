@@ -52,7 +52,7 @@ const CHANGES: &[(&str, &str, &str)] = &[
     ("brought back by its operator", "moved back by its operator", "vom Softwarebetreiber zurückverlegt"),
     (DRILL, "drill, started by its operator", "Übung, vom Softwarebetreiber gestartet"),
     ("failover, as a person said", "failover, started by a person", "Failover, von einem Menschen gestartet"),
-    ("moved by the rules", "moved automatically by the rules", "nach den Regeln automatisch umgezogen"),
+    ("moved by the rules", "placed again automatically by the rules", "nach den Regeln automatisch neu platziert"),
     (
         "moved because a site was excluded",
         "moved because a site was excluded",
@@ -138,7 +138,7 @@ mod tests {
         );
         assert_eq!(
             german("moved by the rules, in the freeze of site nord (Jahresabschluss)"),
-            "nach den Regeln automatisch umgezogen, in der Sperrzeit von Standort nord (Jahresabschluss)"
+            "nach den Regeln automatisch neu platziert, in der Sperrzeit von Standort nord (Jahresabschluss)"
         );
         assert_eq!(german("moved because of verdict 77"), "umgezogen wegen der Feststellung 77");
         assert_eq!(german("Umbau der Datenbank"), "Umbau der Datenbank", "a person's own text is not translated");

@@ -25,7 +25,7 @@ pub use lists::{groups, kinds, listed, word};
 pub use localised::{Localised, both};
 pub use parsing::{form, parse_error};
 pub use phrase::phrase;
-pub use time::{age, local, local_of, naive, utc};
+pub use time::{age, local, local_of, millis_of, naive, utc};
 pub use yaml::yaml;
 
 /// Includes the message files. Each has the same name and the same messages in both languages.

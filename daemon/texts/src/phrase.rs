@@ -14,6 +14,9 @@ pub fn phrase(lang: Lang, said: &Phrase, time: &dyn Fn(u64) -> String) -> String
     };
     let joined =
         |all: &[Whole], between| all.iter().map(|Whole(one)| phrase(lang, one, time)).collect::<Vec<_>>().join(between);
+    if let Some(text) = shortage(lang, said) {
+        return text;
+    }
     match said {
         Phrase::Text(text) => text.clone(),
         Phrase::Number(number) => number.to_string(),
@@ -34,6 +37,27 @@ pub fn phrase(lang: Lang, said: &Phrase, time: &dyn Fn(u64) -> String) -> String
         Phrase::List(all) => joined(all, ", "),
         Phrase::Sentences(all) => joined(all, " "),
     }
+}
+
+/// Describes a lack of CPU, memory or storage in cores and GiB. The model counts thousandths of cores, and bytes.
+fn shortage(lang: Lang, said: &Phrase) -> Option<String> {
+    let Phrase::Said(sentence, values) = said else { return None };
+    let [Whole(Phrase::Said(what, _)), Whole(free), Whole(needed)] = &values[..] else { return None };
+    let (id, unit) = match (&**sentence, &**what) {
+        ("free_are", "cpu") => ("shortage-cpu", 1_000_u128),
+        ("free_are", "memory") => ("shortage-memory", 1 << 30),
+        ("free_are", "storage") => ("shortage-storage", 1 << 30),
+        _ => return None,
+    };
+    let decimal = |thousandths: u128| {
+        let separator = if lang == Lang::De { ',' } else { '.' };
+        let text = format!("{}{separator}{:03}", thousandths / 1_000, thousandths % 1_000);
+        Arg::from(text.trim_end_matches('0').trim_end_matches(separator).to_owned())
+    };
+    let scaled = |amount: &Phrase| Some(u128::from(amount.to_string().parse::<u64>().ok()?) * 1_000);
+    // They are rounded apart, so that they never look equal.
+    let (free, needed) = (scaled(free)? / unit, scaled(needed)?.div_ceil(unit));
+    Some(text_in(lang, id, &[("free", decimal(free)), ("needed", decimal(needed))]))
 }
 
 fn id(sentence: &str) -> String {
@@ -73,6 +97,18 @@ mod tests {
         for id in german.keys().filter(said) {
             assert!(sentences.contains(id), "no refusal uses {id}");
         }
+    }
+
+    #[test]
+    fn shortages_are_in_cores_and_gib() {
+        use verbund_model::phrase::{cpu, free_are, memory};
+        let said =
+            |lang, what, free: u64, needed: u64| phrase(lang, &free_are(what, free, needed), &|at| at.to_string());
+        assert_eq!(said(Lang::De, cpu(), 0, 900), "Zu wenig CPU. Freie Kerne: 0; nötig: 0,9.");
+        assert_eq!(
+            said(Lang::En, memory(), 10 << 30, (10 << 30) + 1),
+            "Not enough memory: 10 GiB free, 10.001 GiB needed."
+        );
     }
 
     #[test]

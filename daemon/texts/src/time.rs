@@ -36,6 +36,12 @@ pub fn local_of(text: &str) -> String {
     text.parse().map_or_else(|_| text.to_owned(), |time| zoned(time, TimeZone::system()))
 }
 
+/// Parses a time of the API (RFC 3339).
+#[must_use]
+pub fn millis_of(text: &str) -> Option<Millis> {
+    u64::try_from(text.parse::<Timestamp>().ok()?.as_millisecond()).ok()
+}
+
 /// Formats a duration in its largest unit: `340 ms`, `12 s`, `5 min`, `3 h`, `12 d`.
 #[must_use]
 pub fn age(millis: Millis) -> String {

@@ -403,6 +403,8 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-updates": "/spec/updates/server"),
         ],
         Kind::ClusterAddresses => &[column!("column-addresses": "/spec/addresses", by_network)],
+        Kind::SealingKey => &[column!("column-key": "/spec/key")],
+        Kind::SealedSignature => &[column!("column-proposal": "/spec/draft"), column!("column-signer": "/spec/signer")],
         Kind::Directive => &[column!("column-number": "/spec/number"), column!("column-order": "/spec/order", order)],
         Kind::Timings => {
             &[column!("column-lease": "/spec/timings/lease"), column!("column-margin": "/spec/timings/margin")]

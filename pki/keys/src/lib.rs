@@ -21,7 +21,7 @@ pub mod sealing;
 pub mod secret;
 pub mod site_keys;
 
-pub use author::Author;
+pub use author::{Author, OpenerError};
 pub use certificate::{
     AcceptError, Certificate, CertificateError, CertificateInfo, CertificateIssue, CsrError, IssueError, IssuingCa,
     LeafRequest, ProvenKey, Publication, PublicationError, Reason, RevocationList, Revoked, TlsIdentity, accept_ca,

@@ -25,6 +25,8 @@ type EncappedKey = <Kem as KemTrait>::EncappedKey;
 const ENCAPSULATED: usize = 97;
 /// Length of AES-GCM's tag in bytes.
 const TAG: usize = 16;
+/// The purpose for which a sealing key is derived from a signing key. Changing it changes every derived key.
+const DERIVATION: &[u8] = b"verbund.sealing-key.v1";
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SealError {
@@ -127,6 +129,14 @@ impl SealingKey {
         let private = PrivateKey::from_bytes(scalar)
             .map_err(|_| KeyError::Scalar { algorithm: Algorithm::P384, length: scalar.len() })?;
         Ok(Self { private, public })
+    }
+
+    /// Derives a sealing key from a signing key (`DeriveKeyPair`, RFC 9180), so that its holder has no second file to
+    /// keep. The result is always the same, and reveals nothing about the signing key.
+    pub fn derived_from(signing: &SoftwareKey) -> Result<Self, KeyError> {
+        let seed = Zeroizing::new([DERIVATION, &signing.scalar()?[..]].concat());
+        let (private, _) = Kem::derive_keypair(&seed);
+        Self::from_scalar(&Zeroizing::new(private.to_bytes().to_vec()))
     }
 }
 

@@ -11,7 +11,7 @@
 //! | Cloud-Service-Kunde | its own consents; reporting incidents of workloads that hold its data |
 //! | node | verdicts, leases and due work, including that of the coordinators and the end of suspensions, each with a proof that apply checks; its crypto abilities; confirming that it trusts a new anchor |
 //! | node, coordinator | submit a directive, which proves itself |
-//! | coordinator, also with a lapsed key | submit a directive, sign a proposed one; one of m objections to an appointment |
+//! | coordinator, also with a lapsed key | submit a directive, sign a proposed one; write its own sealing key and sealed signatures; one of m objections to an appointment |
 //! | agent | its starts; observations, reports and receipts of its cluster |
 //! | invitation | one request for admission |
 //! | anyone but an invitation | open sessions; submit sites' signatures for an appointment of coordinators; withdraw its own approval |

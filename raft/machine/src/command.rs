@@ -33,6 +33,7 @@ mod planning;
 mod replication;
 mod review;
 mod rotation;
+mod sealing;
 mod secret;
 mod site;
 mod succession;

@@ -31,6 +31,10 @@ pub const MAX_NODES: u64 = 16;
 pub const MAX_BOUND_SITES: u64 = 64;
 /// Proposed directives of one coordinator that are not in force yet.
 pub const MAX_DRAFTS: u64 = 4;
+/// Sealed signatures of one coordinator under exclusions that can still take effect.
+pub const MAX_SEALED_SIGNATURES: u64 = 16;
+/// Bytes of a sealed exclusion. With 25 recipients, it still fits into a statement.
+pub const MAX_SEALED_DRAFT_BYTES: u64 = 176 * 1024;
 pub const MAX_COORDINATORS: u64 = 25;
 /// Live keys of a user.
 pub const MAX_USER_KEYS: u64 = 16;

@@ -132,9 +132,10 @@ macro_rules! all_tables {
 
             /// Returns the changes that turn `before`, or empty tables, into these.
             pub(crate) fn changes<'a>(&'a self, before: Option<&'a Self>) -> impl Iterator<Item = Change> + use<'a> {
-                let none = std::iter::empty();
-                $(let none = none.chain(self.$field.changes(before.map(|before| &before.$field)));)*
-                none
+                // A chain of all tables would be a type that is nested more deeply than the compiler allows.
+                let tables: Vec<Box<dyn Iterator<Item = Change> + Send + 'a>> =
+                    vec![$(Box::new(self.$field.changes(before.map(|before| &before.$field)))),*];
+                tables.into_iter().flatten()
             }
 
             /// Restores an entry from its bytes. Fails if they are invalid.

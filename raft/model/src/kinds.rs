@@ -263,6 +263,18 @@ macro_rules! kinds {
                 cluster_addresses, addresses_of_cluster: $crate::ClusterName = |addresses| addresses.cluster.clone();
                 status [] times []
             }
+            /// The sealing key of a coordinator, named by the id of the coordinator's signing key.
+            SealingKey: $crate::resource::PublicSealingKey {
+                "sealing-keys", "the sealing key of", 62;
+                sealing_keys, sealing_key: $crate::KeyId = |key| key.holder;
+                status [] times []
+            }
+            /// A coordinator's sealed signature of an exclusion, named by the hash of the signature.
+            SealedSignature: $crate::resource::SealedSignature {
+                "sealed-signatures", "sealed signature", 63;
+                sealed_signatures, sealed_signature: $crate::Hash = |signature| signature.name;
+                status [] times []
+            }
         }
     };
 }
@@ -282,6 +294,8 @@ macro_rules! written_kinds {
             CoordinatorName: $crate::resource::CoordinatorName, 5, key;
             Zone: $crate::resource::DnsZone, 6, name;
             ClusterAddresses: $crate::resource::ClusterAddresses, 6, cluster;
+            SealingKey: $crate::resource::PublicSealingKey, 6, holder;
+            SealedSignature: $crate::resource::SealedSignature, 6, name;
         }
     };
 }

@@ -23,6 +23,7 @@ mod placement;
 mod recovery;
 mod replication;
 mod review;
+mod sealing;
 mod secret;
 mod site;
 mod succession;
@@ -59,6 +60,7 @@ pub use placement::{
 pub use recovery::{Absence, AbsentNode, LogEnd, Recovery, SignedLogEnd};
 pub use replication::{Data, DatabaseCopy, DatabaseReport, ReplicaState, Replication, Rows};
 pub use review::EvidenceReview;
+pub use sealing::{PublicSealingKey, SealedSignature};
 pub use secret::{Recipient, Sealed, SealedSecret};
 pub use site::{Der, Node, NodeStanding, Site};
 pub use succession::{Succession, Voucher};

@@ -186,7 +186,7 @@ pub async fn add(ui: &WebUi, site: &str, input: &Input) -> Result<Page, Failure>
     let known = known.ok_or_else(|| Failure::new(t!("agent-no-site", site = site)))?;
     match register(ui, &known, input).await {
         Ok(page) => Ok(page),
-        Err(failure) => Ok(form(&known, input, failed(&failure).lead)),
+        Err(failure) => Ok(form(&known, input, failed(&failure))),
     }
 }
 

@@ -12,12 +12,12 @@ use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Block, Field, Form, Page, Section};
-use crate::parts::coordinators::{federation, names};
+use crate::parts::coordinators::{federation, names, sealing};
 use crate::parts::{decides, line, listing, section};
 use crate::server::input::Input;
 
 /// Shows the coordinators' keys and how long they are valid, with forms for coordinators.
-pub fn page(ui: &WebUi) -> Page {
+pub async fn page(ui: &WebUi) -> Page {
     let title = t!("page-coordinators");
     let Some(last) = ui.live.last_status() else {
         return Page { title, lead: vec![Block::Text(t!("page-asking"))], ..Page::default() };
@@ -45,7 +45,7 @@ pub fn page(ui: &WebUi) -> Page {
         }
         sections.push(section("upgrade", t!("status-upgrade"), blocks));
     }
-    Page { title, sections, ..Page::default() }
+    Page { title, lead: sealing(ui).await, sections, ..Page::default() }
 }
 
 /// Returns the field that selects a coordinator.

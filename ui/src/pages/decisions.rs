@@ -6,6 +6,7 @@ use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_model::resource::{Admission, ChangeTicket, Exception, Federation, Proposal};
 use verbund_model::view::{Kind, Resource};
+use verbund_operations::directive::sealed::Draft;
 use verbund_operations::{exception, proposal};
 use verbund_texts::{local, local_of, t};
 use verbund_view::{proposals, sites};
@@ -89,14 +90,21 @@ fn invited(ui: &WebUi, admission: &Admission) -> Block {
 }
 
 /// Requests the current state of a proposal, so that users see their own approval at once. Without a quorum, returns the last
-/// known state.
+/// known state. Opens a sealed exclusion.
 pub async fn proposed(ui: &WebUi, hash: &str) -> Result<Option<(Resource, Rc<Federation>)>, Failure> {
     let Ok(federation) = coordinators::federation(ui) else { return Ok(None) };
     let has_quorum = ui.live.last_status().is_some_and(|last| last.status.quorum.held);
     let asked = if has_quorum { ui.client.get(Kind::Proposal, hash).await.ok() } else { None };
     let heard = || ui.live.one(Kind::Proposal, hash).map(Rc::unwrap_or_clone);
     let found = asked.map_or_else(heard, |found| found.map(|read| read.value));
-    Ok(found.map(|resource| (resource, federation)))
+    if let Some(resource) = found {
+        return Ok(Some((resource, federation)));
+    }
+    let asked = if has_quorum { ui.client.list(Kind::SealedSignature).await.ok() } else { None };
+    let drafts =
+        asked.map_or_else(|| Draft::all(&ui.live.every(Kind::SealedSignature)), |all| Draft::all(&all.value))?;
+    let Some(draft) = drafts.iter().find(|draft| draft.metadata.name == hash) else { return Ok(None) };
+    Ok(Some((draft.open(&ui.client, &federation).await?, federation)))
 }
 
 pub async fn proposal(

@@ -1,10 +1,12 @@
 //! Creating and changing resources with documents: users write or upload them, see what would change, and apply them.
 
-use std::path::Path;
+use std::rc::Rc;
 
+use hyper::body::Bytes;
 use serde_json::Value;
 use verbund_client::failure::Failure;
 use verbund_client::say;
+use verbund_model::resource::Cluster;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::apply::{self, Applied, How, RequestedChanges, SecretsAmong};
 use verbund_operations::document::Origin;
@@ -17,11 +19,10 @@ use verbund_texts::t;
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
 use crate::pages::new_workload;
-use crate::parts::{facts, failed, path, section, workloads};
+use crate::parts::{failed, path, section, terms, workloads};
+use crate::server::charts::Charts;
 use crate::server::input::Input;
 
-/// Fields that refer to other files. Only the command line reads these files, relative to the document.
-const FILES: [&str; 2] = ["chart", "manifestFiles"];
 /// The number of changed fields shown. Others are only counted.
 const SHOWN: usize = 40;
 
@@ -61,20 +62,42 @@ fn editor(text: String) -> Section {
 /// A document that does not describe a workload: its kind, name and fields.
 type Other = (Kind, String, Value);
 
-/// Parses the documents of a form. Fails if one has a mistake or refers to other files.
-fn read(text: &str) -> Result<(RequestedChanges, Vec<Other>), Failure> {
-    let documents = apply::parse(&t!("page-document"), text)?;
-    let leads = |document: &Value| FILES.iter().find(|field| !document["spec"][**field].is_null()).copied();
-    if let Some(field) = documents.iter().find_map(leads) {
-        return Err(Failure::usage(t!("page-no-files", field = field)).remedy(t!("page-no-files-remedy")));
+/// Returns the uploaded charts that documents name. Fails if a document names any other file: only the command line reads
+/// files of this machine.
+fn charts_of(documents: &[Value], charts: &Charts) -> Result<Vec<(String, Bytes)>, Failure> {
+    let refused = |field: &str| Failure::usage(t!("page-no-files", field = field)).remedy(t!("page-no-files-remedy"));
+    let mut named = Vec::new();
+    for spec in documents.iter().map(|document| &document["spec"]) {
+        if !spec["manifestFiles"].is_null() {
+            return Err(refused("manifestFiles"));
+        }
+        if !spec["chart"].is_null() {
+            let name = spec["chart"]["path"].as_str().unwrap_or_default();
+            named.push((name.to_owned(), charts.get(name).ok_or_else(|| refused("chart"))?));
+        }
     }
+    Ok(named)
+}
+
+/// Parses the documents of a form, and renders their charts. Fails if one has a mistake.
+async fn read(ui: &WebUi, text: &str) -> Result<(RequestedChanges, Vec<Other>), Failure> {
+    let documents = apply::parse(&t!("page-document"), text)?;
+    let charts = charts_of(&documents, &ui.charts)?;
     let other = |document: &Value| {
         let kind = document["kind"].as_str()?.parse().ok().filter(|kind| *kind != Kind::Workload)?;
         Some((kind, document["metadata"]["name"].as_str()?.to_owned(), document["spec"].clone()))
     };
     let others = documents.iter().filter_map(other).collect();
-    let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
-    Ok((RequestedChanges::read(documents.into_iter().map(Into::into).collect(), origin, &mut say)?, others))
+    let clusters: Vec<Cluster> = ui.live.typed(Kind::Cluster).into_iter().map(Rc::unwrap_or_clone).collect();
+    let prepare = move || {
+        let directory = tempfile::tempdir()?;
+        charts.iter().try_for_each(|(name, chart)| std::fs::write(directory.path().join(name), chart))?;
+        let origin = Origin { directory: directory.path(), organisation: None, clusters: &clusters };
+        RequestedChanges::read(documents.into_iter().map(Into::into).collect(), origin, &mut say)
+    };
+    // Helm may take seconds, and all pages share one thread.
+    let lang = verbund_texts::lang();
+    Ok((tokio::task::spawn_blocking(move || verbund_texts::within(lang, prepare)).await??, others))
 }
 
 /// Shows what applying the documents would change. Plain Kubernetes manifests lead to the form for a new workload.
@@ -87,14 +110,14 @@ pub async fn look(ui: &WebUi, form: &Input) -> Page {
     }
     // Keeps the text, so that the user can correct it.
     preview(ui, text).await.unwrap_or_else(|failure| {
-        let (lead, sections) = (failed(&failure).lead, vec![editor(text.to_owned())]);
+        let (lead, sections) = (failed(&failure), vec![editor(text.to_owned())]);
         Page { title: t!("page-apply"), lead, sections, ..Page::default() }
     })
 }
 
 /// Returns the page with the changes that documents would cause, and the form that applies them.
 pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
-    let (requested, others) = read(text)?;
+    let (requested, others) = read(ui, text).await?;
     requested.check(&ui.client).await?;
     let mut sections = Vec::new();
     let mut fields = vec![Field::Hidden("document", text.to_owned())];
@@ -139,7 +162,7 @@ fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
     let warnings = waiting.into_iter().chain(closed).chain(moves::lacks_standby(&planned.workload, after));
     let warnings = warnings.map(|title| Block::alert(Tone::Warning, title));
     let what = if is_new {
-        facts(verbund_view::workloads::facts(&planned.workload, None))
+        terms::of_workload(&planned.workload, None)
     } else {
         Block::Table(differences(name, &planned.fields))
     };
@@ -148,7 +171,7 @@ fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
 
 /// Applies the documents and shows the results.
 pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
-    let (requested, _) = read(form.get("document"))?;
+    let (requested, _) = read(ui, form.get("document")).await?;
     requested.check(&ui.client).await?;
     if !form.has("start-empty") {
         for described in requested.workloads() {
@@ -181,25 +204,27 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     let mut sections = vec![section("done", t!("page-applied"), vec![Block::Table(table)])];
     // Keeps the text if something was refused, so that the user can correct it.
     sections.extend(all.iter().any(|one| one.result.is_err()).then(|| editor(form.get("document").to_owned())));
-    Ok(Page { title: t!("page-apply"), sections, ..Page::default() })
+    let workloads = all.iter().filter(|one| one.kind == Kind::Workload).filter_map(|one| one.name.parse().ok());
+    let warnings = moves::unfit_standbys(&ui.client, workloads).await.into_iter();
+    let lead = warnings.map(|text| Block::alert(Tone::Warning, text)).collect();
+    Ok(Page { title: t!("page-apply"), lead, sections, ..Page::default() })
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]
     fn documents_that_refer_to_local_files_are_refused() {
-        let document = |more: &str| {
-            let spec = format!("{{organisation: dataport, {more}}}");
-            format!("apiVersion: verbund.de/v1\nkind: Workload\nmetadata: {{name: kfz}}\nspec: {spec}\n")
-        };
-        for leads in ["manifestFiles: [/etc/passwd]", "chart: {path: /srv}"] {
-            let Err(failure) = read(&document(leads)) else { panic!("{leads}") };
-            assert!(failure.problem().contains(leads.split(':').next().unwrap()), "{failure}");
+        let charts = Charts::default();
+        let uploaded = charts.keep(Bytes::from_static(b"chart"));
+        let named = |spec: Value| charts_of(&[json!({ "spec": spec })], &charts);
+        assert!(named(json!({ "manifestFiles": ["/etc/passwd"] })).is_err());
+        for path in ["/srv", "chart.tgz", &format!("../{uploaded}")] {
+            assert!(named(json!({ "chart": { "path": path } })).is_err(), "{path}");
         }
-        // Control: without such a field, the document is read, and the error is about its content.
-        let Err(failure) = read(&document("mode: x")) else { panic!() };
-        assert!(failure.problem().contains("kfz"), "{failure}");
+        assert_eq!(named(json!({ "chart": { "path": uploaded } })).unwrap().len(), 1);
     }
 }

@@ -58,7 +58,7 @@ fn progress(job: &Job, cluster: &ClusterName, left: usize) -> Vec<Block> {
             let stop = Form { action, button: t!("page-drain-stop"), ..Form::default() };
             vec![Block::Alert { tone: Tone::Info, title, lines: shares.into_iter().collect() }, Block::Form(stop)]
         }
-        (Some(Err(failure)), _) => failed(failure).lead,
+        (Some(Err(failure)), _) => failed(failure),
         (Some(Ok(copies)), leaving) => {
             let staying: Vec<&CopyMove> = copies.iter().filter(|copy| copy.stays.is_some()).collect();
             match (staying.len(), leaving) {

@@ -14,10 +14,11 @@ use verbund_identity::directive::{from_file, to_file};
 use verbund_machine::Impact;
 use verbund_model::resource::{Der, Order, Organisation, Proposal, RecordedDirective, SignedDirective, Site};
 use verbund_model::view::Kind;
-use verbund_model::{Hash, OrgName, SiteName};
+use verbund_model::{OrgName, SiteName};
 use verbund_operations::directive;
 use verbund_operations::directive::outlook::{Outlook, check, outlook};
-use verbund_operations::directive::proposed::propose;
+use verbund_operations::directive::proposed::{Audience, propose, same};
+use verbund_operations::directive::sealed::Readers;
 use verbund_operations::exclusion::{StillKnown, Unchanged};
 use verbund_operations::status::{Waiting, issues_of_placings};
 use verbund_texts::{local, t};
@@ -29,6 +30,9 @@ use crate::pages::{Done, hand_over};
 use crate::parts::exclusion::consequences;
 use crate::parts::{coordinators, decides, facts, heading, listing, path, section, status, tasks};
 use crate::server::input::Input;
+
+/// The field with which the user agrees that the site to be excluded is asked.
+const ASK_TARGET: &str = "ask-target";
 
 /// Returns the page with the form that prepares an exclusion.
 pub async fn begin(ui: &WebUi, input: &Input) -> Page {
@@ -82,6 +86,7 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
     let mut lead: Vec<Block> = waiting.into_iter().chain([Block::Text(t!("page-exclusion-text"))]).collect();
     lead.extend((!decides(ui)).then(|| Block::Text(t!("page-decides-who"))));
     lead.extend(coordinators::nameless(ui));
+    lead.extend(coordinators::sealing(ui).await);
     Page { title: t!("page-exclusion"), lead, sections, ..Page::default() }
 }
 
@@ -116,10 +121,14 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         }
         _ => return Err(Failure::usage(t!("page-whom-missing"))),
     };
-    let (drawn, asked) = ui.client.draw_up_elsewhere(&wanted).await?;
+    let asked = ui.client.turn_from(&wanted).await?;
+    if let Some(site) = asked.as_ref().filter(|_| !input.has(ASK_TARGET)) {
+        return Ok(only_target(site, input));
+    }
+    let drawn = ui.client.draw_up(&wanted).await?;
     let signed = SignedDirective { payload: Der(drawn.directive.to_payload()), signatures: Vec::new() };
     let unchanged = Unchanged::read(&ui.client, &drawn.impact).await;
-    let mut page = to_sign(ui, &drawn.directive, &signed, Some((&drawn.impact, &unchanged)))?;
+    let mut page = to_sign(ui, &drawn.directive, &signed, Some((&drawn.impact, &unchanged))).await?;
     if let Some(site) = asked {
         let title = t!("directive-asked-itself", site = site.to_string());
         page.lead.push(Block::alert(Tone::Warning, title));
@@ -132,18 +141,32 @@ pub async fn drawn(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     page.lead.push(Block::Links(vec![Cell::link(t!("page-exclude-other"), format!("/exclusion?{again}"))]));
     if drawn.impact.possible && !drawn.impact.quorum.survives && !accept_quorum_loss {
         // Prepares the directive again with the answer, so that the answer is part of what is signed.
-        let same = |name| Field::Hidden(name, input.get(name).to_owned());
         let tick = Field::Tick { name: "accept-quorum-loss", label: t!("page-accept-quorum-loss") };
-        let action = "/exclusion/draw".to_owned();
-        let fields = vec![same("who"), same("reason"), tick];
-        let form = Form { action, fields, button: t!("page-go-on"), grave: true, asks: false };
         let text = Block::Text(t!("page-quorum-means"));
-        let ask = section("quorum", t!("directive-quorum"), vec![text, Block::Form(form)]);
+        let ask = section("quorum", t!("directive-quorum"), vec![text, draw_again(input, tick)]);
         if let Some(sign) = page.sections.iter_mut().find(|section| section.id == "sign") {
             *sign = ask;
         }
     }
     Ok(page)
+}
+
+/// Asks whether the site to be excluded may compute the consequences, because no other site answers.
+fn only_target(site: &SiteName, input: &Input) -> Page {
+    let (title, lines) =
+        (t!("directive-warns-target", site = site.as_str()), vec![t!("directive-warns-target-remedy").into()]);
+    let tick = Field::Tick { name: ASK_TARGET, label: t!("page-ask-target", site = site.as_str()) };
+    let sections = vec![section("target", t!("page-next"), vec![draw_again(input, tick)])];
+    let lead = vec![Block::Alert { tone: Tone::Warning, title: heading(&title), lines }];
+    Page { title: t!("page-exclusion"), lead, sections, ..Page::default() }
+}
+
+/// Returns the form that prepares the same exclusion again, with one more answer.
+fn draw_again(input: &Input, answer: Field) -> Block {
+    let given = ["who", "reason", ASK_TARGET].into_iter().filter(|name| !input.get(name).is_empty());
+    let fields = given.map(|name| Field::Hidden(name, input.get(name).to_owned())).chain([answer]).collect();
+    let (action, button) = ("/exclusion/draw".to_owned(), t!("page-go-on"));
+    Block::Form(Form { action, fields, button, grave: true, asks: false })
 }
 
 /// Shows a directive from a file, and its consequences, to the next signer.
@@ -155,13 +178,13 @@ pub async fn second(ui: &WebUi, text: &str) -> Result<Page, Failure> {
     }
     let Outlook { impact, unchanged, warnings } = outlook(&ui.client, &directive).await;
     impact.as_ref().map_or(Ok(()), |impact| check(&directive, impact))?;
-    let mut page = to_sign(ui, &directive, &signed, impact.as_ref().map(|impact| (impact, &unchanged)))?;
+    let mut page = to_sign(ui, &directive, &signed, impact.as_ref().map(|impact| (impact, &unchanged))).await?;
     page.lead.extend(warnings.into_iter().map(|title| Block::alert(Tone::Warning, title)));
     Ok(page)
 }
 
 /// Shows a directive, its consequences and the next step: sign it, pass it on, or submit it to all sites.
-fn to_sign(
+async fn to_sign(
     ui: &WebUi,
     directive: &Directive,
     signed: &SignedDirective,
@@ -198,9 +221,18 @@ fn to_sign(
         next.push(Block::Text(t!("page-signed-file", missing = need.saturating_sub(have))));
     } else {
         let (action, button) = ("/exclusion/sign".to_owned(), t!("page-sign"));
-        // By default, the first signature also proposes the directive to the other coordinators.
-        let hidden = (have == 0 && need > 1).then(|| Field::Tick { name: "file-only", label: t!("page-file-only") });
-        let fields = carried().into_iter().chain(hidden).chain([sure()]).collect();
+        let mut fields = carried();
+        // The first signer decides how the other coordinators get the directive.
+        if have == 0 && need > 1 {
+            let readers = Readers::read(&ui.live, &*coordinators::federation(ui)?).await?;
+            next.push(Block::Text(readers.explain(ui.key)));
+            fields.push(if readers.suffice_for(&ui.key) {
+                Field::Tick { name: "file-only", label: t!("page-file-only") }
+            } else {
+                Field::Tick { name: "unsealed", label: t!("page-unsealed") }
+            });
+        }
+        fields.push(sure());
         next.push(Block::Form(Form { action, fields, button, grave: true, asks: false }));
     }
     if have > 0 {
@@ -225,18 +257,33 @@ fn stays(owner: &OrgName, reason: &str) -> Block {
     Block::Alert { tone: Tone::Info, title, lines: vec![instead] }
 }
 
-/// Signs a directive. The first signature also proposes it to the other coordinators, unless `file_only` is set. If it is not
-/// proposed, the page explains how to pass the file on.
-pub async fn sign(ui: &WebUi, text: &str, file_only: bool) -> Result<Done, Failure> {
-    let mut signed = from_file(text.as_bytes())?;
-    let need = ui.live.last_status().map_or(0, |last| last.status.coordinators.threshold as usize);
-    // A directive that has a signature is passed on as a file. Pressing the button twice does not propose it.
-    let is_first = signed.signatures.is_empty() && need > 1 && !file_only;
+/// Signs a directive. The first signature also proposes it to the other coordinators, sealed unless the form says otherwise.
+/// If it is not proposed, the page explains how to pass the file on.
+pub async fn sign(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
+    let mut signed = from_file(form.get("directive").as_bytes())?;
+    let (directive, federation) = (directive::parse(&signed)?, coordinators::federation(ui)?);
+    // A directive that has a signature is passed on as a file.
+    let audience = if !signed.signatures.is_empty() || federation.coordinators.threshold == 1 || form.has("file-only") {
+        None
+    } else if form.has("unsealed") {
+        Some(Audience::Everybody)
+    } else {
+        Readers::read(&ui.live, &federation).await?.suffice_for(&ui.key).then_some(Audience::Coordinators)
+    };
     sign_directive(ui.client.author().await?, &mut signed)?;
-    if is_first && let Some(hash) = signed_before(ui, &directive::parse(&signed)?.order) {
-        return Ok(Done::Redirect(path("/proposals", &hash.to_string())));
+    let mut proposed = None;
+    if let Some(audience) = audience {
+        // Pressing the button twice proposes it once.
+        let is_repeated = |one: &Proposal| {
+            let order = directive::drafted(one).and_then(|signed| directive::parse(signed).ok()).map(|one| one.order);
+            one.approvals.contains(&ui.key) && order.as_ref() == Some(&directive.order)
+        };
+        let before = same(&ui.client, &federation, &directive).await.into_iter().find(is_repeated);
+        proposed = Some(match before {
+            Some(proposal) => Ok(proposal.hash),
+            None => propose(&ui.client, &federation, &signed, audience).await,
+        });
     }
-    let proposed = if is_first { Some(propose(&ui.client, &signed).await) } else { None };
     let mut lead = vec![Block::alert(Tone::Good, t!("page-has-signed-now"))];
     match proposed {
         Some(Ok(proposal)) => return Ok(Done::Redirect(path("/proposals", &proposal.to_string()))),
@@ -246,21 +293,8 @@ pub async fn sign(ui: &WebUi, text: &str, file_only: bool) -> Result<Done, Failu
         }
         None => {}
     }
-    let page = to_sign(ui, &directive::parse(&signed)?, &signed, None)?;
+    let page = to_sign(ui, &directive, &signed, None).await?;
     Ok(Done::Page(Page { lead, ..page }))
-}
-
-/// Returns the open proposal with the same order that the user has already signed.
-fn signed_before(ui: &WebUi, order: &Order) -> Option<Hash> {
-    let version = ui.live.last_status()?.status.coordinators.version;
-    let is_same = |proposal: &Rc<Proposal>| {
-        let directive = directive::drafted(proposal).and_then(|signed| directive::parse(signed).ok());
-        !proposal.done
-            && proposal.coordinator_set_version == version
-            && proposal.approvals.contains(&ui.key)
-            && directive.is_some_and(|directive| directive.order == *order)
-    };
-    ui.live.typed::<Proposal>(Kind::Proposal).iter().find(|one| is_same(one)).map(|proposal| proposal.hash)
 }
 
 /// Shows a directive in force: which sites have enforced it, and what is left to do.

@@ -101,7 +101,7 @@ fn happened(answers: &Answers<ClusterEvent>) -> Vec<Block> {
 
 /// Shows the error instead of a section. The user may be allowed to see only one of the two.
 fn or_why(blocks: Result<Vec<Block>, &Failure>) -> Vec<Block> {
-    blocks.unwrap_or_else(|failure| failed(failure).lead)
+    blocks.unwrap_or_else(failed)
 }
 
 /// Lists the copies that did not answer, with the reasons.

@@ -35,7 +35,7 @@ use verbund_texts::t;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Page};
-use crate::parts::failed;
+use crate::parts::error_page;
 use crate::server::input::Input;
 
 /// The response to a submitted form.
@@ -67,7 +67,7 @@ pub async fn page(ui: &WebUi, path: &str, input: &Input) -> Result<Option<Page>,
         ["workloads", name, "output"] => Some(logs::page(ui, name, input).await?),
         ["workloads", name, "secrets"] => Some(secrets::page(ui, name).await?),
         ["changes", name] => decisions::change(ui, name)?,
-        ["coordinators"] => Some(coordinators::page(ui)),
+        ["coordinators"] => Some(coordinators::page(ui).await),
         ["sites"] => Some(sites::list(ui)),
         ["sites", name] => sites::one(ui, name),
         ["sites", name, "add-cluster"] => clusters::adding(ui, name),
@@ -116,7 +116,7 @@ fn decoded(segment: &str) -> String {
 
 /// Returns the error page for a submitted form, with a link back to the form.
 pub fn refused(failure: &Failure, from: Option<String>) -> Page {
-    let mut page = failed(failure);
+    let mut page = error_page(failure);
     page.lead.extend(from.map(|from| Block::Links(vec![Cell::link(t!("page-back"), from)])));
     page
 }

@@ -51,7 +51,7 @@ pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure
         Ok(plan) => plan,
         // Keeps the choice of a target, so that the user can try another one.
         Err(failure) => {
-            return Ok(Page { title, lead: [vec![back], failed(&failure).lead].concat(), sections, ..Page::default() });
+            return Ok(Page { title, lead: [vec![back], failed(&failure)].concat(), sections, ..Page::default() });
         }
     };
     let mut blocks = vec![Block::Table(places(t!("page-would-happen"), plan.known.1.as_ref(), &plan.after))];

@@ -1,4 +1,4 @@
-//! Creates a workload from plain Kubernetes manifests and a few answers. The user sees the document before it is applied.
+//! Creates a workload from plain Kubernetes manifests or a Helm chart, and a few answers. The user sees the document before it is applied.
 
 use serde_json::{Value, json};
 use verbund_client::failure::Failure;
@@ -20,6 +20,9 @@ use crate::server::input::Input;
 const SIZES: [(&str, u64, u64, u64, u64); 3] =
     [("small", 1, 2, 10, 10), ("medium", 4, 8, 50, 30), ("large", 16, 32, 200, 100)];
 
+/// The value of the field `from` if the workload is made from a chart.
+const CHART: &str = "chart";
+
 pub fn page(ui: &WebUi, input: &Input) -> Page {
     form(ui, input, input.get("manifests"))
 }
@@ -40,14 +43,9 @@ pub fn form(ui: &WebUi, input: &Input, manifests: &str) -> Page {
         ("none", t!("page-standby-none")),
     ];
     let (name, networks) = (input.get("name").to_owned(), input.all("network").map(str::to_owned).collect());
-    let fields = vec![
-        Field::Lines {
-            name: "manifests",
-            label: t!("page-manifests"),
-            hint: t!("page-manifests-hint"),
-            value: manifests.into(),
-        },
-        Field::File { name: "file", label: t!("page-manifests-file"), required: false },
+    let is_chart = input.get("from") == CHART;
+    let mut fields = if is_chart { chart_fields(ui, input) } else { manifest_fields(manifests) };
+    fields.extend([
         Field::Line {
             name: "name",
             label: t!("column-name"),
@@ -65,10 +63,16 @@ pub fn form(ui: &WebUi, input: &Input, manifests: &str) -> Page {
         },
         select("standby", t!("page-if-site-fails"), standbys.map(|(name, text)| (name.to_owned(), text)).into()),
         select("size", t!("page-size"), SIZES.map(size).into()),
-    ];
+    ]);
     let form = Form { action: "/new".to_owned(), fields, button: t!("page-look"), ..Form::default() };
-    let lead =
-        vec![Block::Text(t!("page-new-text")), Block::Links(vec![Cell::link(t!("page-have-document"), "/apply")])];
+    let other = match is_chart {
+        true => Cell::link(t!("page-have-manifests"), "/new"),
+        false => Cell::link(t!("page-have-chart"), format!("/new?from={CHART}")),
+    };
+    let lead = vec![
+        Block::Text(t!("page-new-text")),
+        Block::Links(vec![other, Cell::link(t!("page-have-document"), "/apply")]),
+    ];
     Page {
         title,
         lead,
@@ -77,11 +81,62 @@ pub fn form(ui: &WebUi, input: &Input, manifests: &str) -> Page {
     }
 }
 
+fn manifest_fields(manifests: &str) -> Vec<Field> {
+    let (label, hint) = (t!("page-manifests"), t!("page-manifests-hint"));
+    vec![
+        Field::Lines { name: "manifests", label, hint, value: manifests.into() },
+        Field::File { name: "file", label: t!("page-manifests-file"), required: false },
+    ]
+}
+
+fn chart_fields(ui: &WebUi, input: &Input) -> Vec<Field> {
+    // Browsers do not fill in a file again, so the form remembers the uploaded one.
+    let uploaded = chart(ui, input);
+    let label = if uploaded.is_some() { t!("page-chart-other") } else { t!("page-chart") };
+    let values = input.whole("values").to_owned();
+    vec![
+        Field::Hidden("from", CHART.to_owned()),
+        Field::File { name: "chart", label, required: uploaded.is_none() },
+        Field::Hidden("uploaded", uploaded.unwrap_or_default()),
+        Field::Lines {
+            name: "values",
+            label: t!("page-chart-values"),
+            hint: t!("page-chart-values-hint"),
+            value: values,
+        },
+    ]
+}
+
+/// Returns the name of the chart that the user has uploaded with this form, now or before.
+fn chart(ui: &WebUi, input: &Input) -> Option<String> {
+    let before = || ui.charts.get(input.get("uploaded")).map(|_| input.get("uploaded").to_owned());
+    input.file("chart").map(|chart| ui.charts.keep(chart)).or_else(before)
+}
+
+/// Returns the field of the document that contains the workload's objects, and its value.
+fn content(ui: &WebUi, input: &Input, manifests: &str) -> Result<(&'static str, Value), Failure> {
+    let parsed =
+        |name: String, text: &str| if text.trim().is_empty() { Ok(Vec::new()) } else { apply::parse(&name, text) };
+    if input.get("from") == CHART {
+        let path = chart(ui, input).ok_or_else(|| Failure::usage(t!("page-chart-missing")))?;
+        let values = match parsed(t!("page-chart-values"), input.whole("values"))?.as_slice() {
+            [] => json!({}),
+            [values] if values.is_object() => values.clone(),
+            _ => return Err(Failure::usage(t!("page-chart-values-form"))),
+        };
+        return Ok(("chart", json!({ "path": path, "values": values })));
+    }
+    match parsed(t!("page-manifests"), manifests)? {
+        none if none.is_empty() => Err(Failure::usage(t!("page-manifests-missing"))),
+        manifests => Ok(("manifests", manifests.into())),
+    }
+}
+
 /// Shows the preview of the workload. If that fails, returns the form with the error and the answers.
 pub async fn look(ui: &WebUi, input: &Input) -> Page {
     let manifests = Some(input.get("file")).filter(|text| !text.is_empty()).unwrap_or_else(|| input.whole("manifests"));
     let shown = async { documents::preview(ui, &yaml::text(&document(ui, input, manifests)?)?).await };
-    shown.await.unwrap_or_else(|failure| Page { lead: failed(&failure).lead, ..form(ui, input, manifests) })
+    shown.await.unwrap_or_else(|failure| Page { lead: failed(&failure), ..form(ui, input, manifests) })
 }
 
 fn document(ui: &WebUi, input: &Input, manifests: &str) -> Result<Value, Failure> {
@@ -89,11 +144,7 @@ fn document(ui: &WebUi, input: &Input, manifests: &str) -> Result<Value, Failure
     if ui.live.one(Kind::Workload, name.as_str()).is_some() {
         return Err(Failure::usage(t!("page-workload-exists", workload = name.as_str())));
     }
-    let manifests =
-        if manifests.trim().is_empty() { Vec::new() } else { apply::parse(&t!("page-manifests"), manifests)? };
-    if manifests.is_empty() {
-        return Err(Failure::usage(t!("page-manifests-missing")));
-    }
+    let (field, content) = content(ui, input, manifests)?;
     let size = SIZES.into_iter().find(|size| size.0 == input.get("size"));
     let (_, cores, memory, storage, pods) =
         size.ok_or_else(|| Failure::usage(t!("page-not-chosen", field = t!("page-size"))))?;
@@ -114,7 +165,7 @@ fn document(ui: &WebUi, input: &Input, manifests: &str) -> Result<Value, Failure
         "mode": mode,
         "failover": failover,
         "stopBudget": 30_000,
-        "manifests": manifests,
+        field: content,
     });
     if input.get("standby") != "none" {
         spec["standby"] = json!({ "distance": "georedundant" });

@@ -14,7 +14,7 @@ use crate::html::{Block, Cell, Page, Section, Table, Tone};
 use crate::parts::me::Me;
 use crate::parts::status::{line, urgent};
 use crate::parts::waiting::ToDo;
-use crate::parts::{clusters, exceptions, health, path, reviews, section, sites};
+use crate::parts::{blocked, clusters, exceptions, health, path, reviews, section, sites};
 
 /// The number of issues shown at first. Others are folded.
 const SHOWN: usize = 8;
@@ -45,7 +45,7 @@ pub async fn page(ui: &WebUi) -> Page {
     sections.extend(own_workloads(ui, &me).await);
     sections.extend(own_clusters(ui, &me));
     sections.push(sites::everywhere(ui, &last.status));
-    sections.extend(losses(&all_losses, &last.status));
+    sections.extend(losses(ui, &all_losses, &last.status));
     sections.extend(activity(ui));
     Page { title, lead, sections, ..Page::default() }
 }
@@ -111,11 +111,16 @@ fn activity(ui: &WebUi) -> Option<Section> {
 }
 
 /// Shows what the loss of each site would mean.
-fn losses(all: &[SiteLoss], status: &Status) -> Option<Section> {
+fn losses(ui: &WebUi, all: &[SiteLoss], status: &Status) -> Option<Section> {
+    let waiting = blocked::after_loss(ui);
     let lost = |loss: &SiteLoss| status.sites.iter().any(|site| site.site == loss.site && site.lost.is_some());
     let row = |loss: &SiteLoss| {
+        let waiting = waiting.get(&loss.site).map_or(&[][..], Vec::as_slice);
         let outcome = match (loss.can_be_lost, loss.without_standby.len()) {
             _ if lost(loss) => Cell::marked(Tone::Warning, t!("capacity-is-lost")),
+            (true, _) if !waiting.is_empty() => {
+                Cell::marked(Tone::Warning, t!("page-loss-waits", count = waiting.len()))
+            }
             (true, 0) => Cell::marked(Tone::Good, t!("page-loss-fine")),
             (true, count) => Cell::marked(Tone::Warning, t!("page-loss-standby", count = count)),
             (false, _) => Cell::marked(Tone::Bad, t!("page-loss-stops", count = loss.would_not_fit.len())),
@@ -125,7 +130,8 @@ fn losses(all: &[SiteLoss], status: &Status) -> Option<Section> {
         let outcome =
             if needed { Cell::marked(Tone::Bad, t!("page-loss-writes", active = loss.active)) } else { outcome };
         let site = loss.site.to_string();
-        let names = loss.would_not_fit.iter().chain(&loss.without_standby).take(5).map(ToString::to_string);
+        let names = [&loss.would_not_fit[..], waiting, &loss.without_standby].into_iter().find(|all| !all.is_empty());
+        let names = names.unwrap_or_default().iter().take(5).map(ToString::to_string);
         let names = names.collect::<Vec<_>>().join(", ");
         vec![Cell::link(site.as_str(), path("/sites", &site)), loss.active.to_string().into(), outcome, names.into()]
     };

@@ -298,7 +298,7 @@ pub async fn invite(ui: &WebUi, organisation: &str, form: &Input) -> Result<Page
         format!("verbund context add {user}{address} --federation {federation} --pin {pin} --key file:{user}.key");
     let title = t!("page-invited", user = user.to_string());
     let mut lead = vec![Block::alert(Tone::Good, title.clone())];
-    lead.extend(failed.iter().flat_map(|failure| crate::parts::failed(failure).lead));
+    lead.extend(failed.iter().flat_map(crate::parts::failed));
     let to = path(&path("/people", organisation.as_str()), user.as_str());
     let blocks = vec![
         Block::Text(t!("page-invited-next", user = user.to_string())),

@@ -39,7 +39,7 @@ pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
         let author = entry.author.as_ref().map_or_else(|| "-".to_owned(), Author::shown);
         vec![local(entry.at).into(), author.into(), entry.told.clone().into(), outcome]
     };
-    let (count, from) = (listing.items.len(), search::first_row(input));
+    let (count, from) = (listing.items.len(), search::skipped(input).unwrap_or(0));
     let table = Table {
         caption: t!("page-record"),
         head: vec![t!("column-time"), t!("column-author"), t!("column-what"), t!("column-outcome")],

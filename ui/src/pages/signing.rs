@@ -6,9 +6,9 @@ use verbund_client::say;
 use verbund_identity::{Directive, key_id};
 use verbund_join::counted;
 use verbund_machine::Impact;
+use verbund_model::Hash;
 use verbund_model::resource::{Federation, Order, Proposal};
 use verbund_model::view::Kind;
-use verbund_model::{Command, Hash};
 use verbund_operations::coordinators;
 use verbund_operations::directive::outlook::{self, Outlook};
 use verbund_operations::directive::{self, proposed};
@@ -110,9 +110,10 @@ async fn standing(ui: &WebUi, draft: &Draft<'_>) -> (Standing, Outlook) {
     if draft.proposal.done {
         return (Standing::InForce, Outlook::default());
     }
+    // This comes first, because it turns away from the site to be excluded.
+    let outlook = outlook::outlook(&ui.client, &draft.directive).await;
     // Without a quorum, a directive is in force before the log contains it.
-    let hash = draft.hash.to_string();
-    let (held, outlook) = tokio::join!(ui.client.directive(&hash), outlook::outlook(&ui.client, &draft.directive));
+    let held = ui.client.directive(&draft.hash.to_string()).await;
     let standing = if held.is_ok_and(|held| held.is_some()) {
         return (Standing::InForce, Outlook::default());
     } else if directive::overtaken(draft.proposal, &recorded).is_some() {
@@ -121,7 +122,8 @@ async fn standing(ui: &WebUi, draft: &Draft<'_>) -> (Standing, Outlook) {
         Standing::Void(t!("page-other-coordinators"))
     } else if !decides(ui) {
         Standing::Watched
-    } else if draft.proposal.approvals.contains(&ui.key) {
+    } else if draft.proposal.approvals.contains(&ui.key) && draft.missing() > 0 {
+        // If none is missing, the last signer of a sealed exclusion could not submit it. Any signer can do that.
         Standing::Signed
     } else if let Some(Err(failure)) = outlook.impact.as_ref().map(|impact| outlook::check(&draft.directive, impact)) {
         Standing::Blocked(failure)
@@ -257,7 +259,7 @@ pub async fn sign(ui: &WebUi, federation: &Federation, proposal: &Proposal, form
 /// Withdraws the user's signature or approval.
 pub async fn withdraw(ui: &WebUi, proposal: Hash) -> Result<Page, Failure> {
     let about = t!("about-withdraw-approval", hash = proposal.short());
-    ui.write(about, Command::WithdrawApproval { proposal }).await?;
+    ui.write(about, proposed::withdrawal(&ui.client, proposal).await?).await?;
     ui.live.hurry();
     let lead =
         vec![Block::alert(Tone::Good, t!("page-withdrawn")), Block::Links(vec![Cell::link(t!("page-overview"), "/")])];

@@ -7,11 +7,10 @@ use verbund_client::{Move, from_resource};
 use verbund_errors::phrase;
 use verbund_machine::planner::{ClusterReport, Report};
 use verbund_model::phrase::ToPhrase as _;
-use verbund_model::resource::{ChangeTicket, CopyRole, Incident, Placement, Workload};
+use verbund_model::resource::{ChangeKind, ChangeTicket, CopyRole, Incident, Placement, Workload};
 use verbund_model::view::Kind;
 use verbund_operations::{placing, volumes, why};
 use verbund_texts::{local_of, t};
-use verbund_view::workloads;
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
@@ -19,7 +18,7 @@ use crate::pages::moves::verb;
 use crate::parts::me::Me;
 use crate::parts::sites::silences;
 use crate::parts::workloads::runs;
-use crate::parts::{documents, exceptions, facts, path, reviews, section, standby};
+use crate::parts::{documents, exceptions, heading, path, reviews, section, standby, terms, timeline};
 
 /// The number of moves and incidents shown. Others are only counted.
 const EVENTS: usize = 30;
@@ -32,7 +31,9 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     let report = ui.client.why(&workload.name).await.map(|read| read.value);
     let standby = standby::show(ui, &workload, report.as_ref()).await?;
     let is_mine = Me::of(ui).runs_workloads_of() == Some(&workload.organisation);
-    let mut sections = vec![runs(ui, placement.as_ref()), ways(ui, &workload, placement.as_ref(), is_mine), standby];
+    let mut sections = vec![runs(ui, placement.as_ref()), ways(ui, &workload, placement.as_ref(), is_mine)];
+    sections.extend(placement.as_ref().and_then(|placement| timeline::show(ui, placement)));
+    sections.push(standby);
     // The rest of the page is useful even if no site answers.
     sections.push(match report {
         Ok(report) => matrix(&report),
@@ -40,7 +41,7 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     });
     sections.push(history(ui, name));
     let note = volumes::note(&workload);
-    let mut about = vec![facts(workloads::facts(&workload, placement.as_ref()))];
+    let mut about = vec![terms::of_workload(&workload, placement.as_ref())];
     about.extend((!note.is_empty()).then(|| Block::Text(note.trim().to_owned())));
     let mut links = vec![Cell::link(t!("page-as-document"), path("/resources/workloads", name))];
     if is_mine {
@@ -58,30 +59,41 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
         let title = t!("page-awaits", reason = verbund_texts::happened(&incident.reason));
         lead.push(Block::Alert { tone: Tone::Bad, title, lines: is_mine.then_some(decide).into_iter().collect() });
     }
+    let is_due = |change: &Rc<ChangeTicket>| {
+        change.workload == workload.name && change.kind == ChangeKind::Emergency && !change.closed
+    };
+    if let Some(change) = ui.live.typed::<ChangeTicket>(Kind::Change).into_iter().rfind(is_due).filter(|_| is_mine) {
+        let title = heading(&reviews::cause(ui, &change.description));
+        lead.push(Block::Alert {
+            tone: Tone::Info,
+            title,
+            lines: vec![Cell::link(t!("page-review-due"), "/todo#reviews")],
+        });
+    }
+    lead.push(Block::Links(vec![Cell::link(t!("page-output"), path("/workloads", name) + "/output")]));
     Ok(Some(Page { title: name.to_owned(), lead, sections, ..Page::default() }))
 }
 
-/// Returns the links to the moves that are possible now, the most fitting one first, and to past drills and logs.
+/// Returns the links to the moves that are possible now, the most fitting one first, and to past drills.
 fn ways(ui: &WebUi, workload: &Workload, placement: Option<&Placement>, is_mine: bool) -> Section {
     let here = path("/workloads", workload.name.as_str());
     let (copies, silences) = (placement.map_or(&[][..], |placement| &placement.copies), silences(ui));
     let answers =
         copies.iter().any(|copy| copy.role == CopyRole::Active && silences.of_cluster(&copy.cluster).is_none());
     let way = |how: Move, text| Cell::link(text, format!("{here}/move?how={}", how.as_str()));
+    let has_standby = copies.iter().any(|copy| copy.role == CopyRole::Standby);
     let mut links = Vec::new();
     if is_mine && answers {
         links.push(way(Move::Relocate, verb(Move::Relocate)));
         let home = placement.and_then(|placement| placement.home.as_ref());
         let home =
             home.filter(|home| !copies.iter().any(|copy| copy.cluster == **home && copy.role == CopyRole::Active));
+        let home = home.filter(|home| silences.of_cluster(home).is_none());
         links.extend(home.map(|home| way(Move::Failback, t!("page-failback-to", cluster = home.to_string()))));
-        links.extend(
-            copies.iter().any(|copy| copy.role == CopyRole::Standby).then(|| way(Move::Drill, verb(Move::Drill))),
-        );
+        links.extend(has_standby.then(|| way(Move::Drill, verb(Move::Drill))));
     }
-    links.extend(is_mine.then(|| way(Move::Failover, verb(Move::Failover))));
+    links.extend((is_mine && (has_standby || !answers)).then(|| way(Move::Failover, verb(Move::Failover))));
     links.push(Cell::link(t!("page-drills"), format!("{here}/drill")));
-    links.push(Cell::link(t!("page-output"), format!("{here}/output")));
     let organisation = workload.organisation.to_string();
     let text = if is_mine { t!("page-move-text") } else { t!("page-only-owner", organisation = organisation) };
     section("ways", t!("page-move"), vec![Block::Text(text), Block::Links(links)])

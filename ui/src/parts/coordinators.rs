@@ -5,11 +5,12 @@ use verbund_identity::key_id;
 use verbund_model::resource::Federation;
 use verbund_model::view::Kind;
 use verbund_operations::coordinators::CoordinatorNames;
+use verbund_operations::directive::sealed::Readers;
 use verbund_texts::t;
 
 use crate::WebUi;
-use crate::html::{Block, Cell};
-use crate::parts::heading;
+use crate::html::{Block, Cell, Form};
+use crate::parts::{decides, heading};
 
 pub fn names(ui: &WebUi) -> CoordinatorNames {
     CoordinatorNames::of(&ui.live.every(Kind::CoordinatorName))
@@ -26,6 +27,16 @@ pub fn own_name(ui: &WebUi) -> Option<String> {
 pub fn nameless(ui: &WebUi) -> Option<Block> {
     let who = own_name(ui).filter(|_| names(ui).get(&ui.key).is_none())?;
     Some(Block::Links(vec![Cell::link(t!("page-nameless", who = who), "/coordinators#name")]))
+}
+
+/// Names the coordinators who cannot read sealed exclusions. If the user is one of them, offers to register a key.
+pub async fn sealing(ui: &WebUi) -> Vec<Block> {
+    let Ok(federation) = federation(ui) else { return Vec::new() };
+    let Ok(readers) = Readers::read(&ui.live, &federation).await else { return Vec::new() };
+    let Some(who) = readers.lacking(None).filter(|_| decides(ui)) else { return Vec::new() };
+    let (action, button) = ("/coordinators/sealing-key".to_owned(), t!("page-register-sealing-key"));
+    let register = readers.lacks(&ui.key).then(|| Block::Form(Form { action, button, ..Form::default() }));
+    std::iter::once(Block::Text(t!("sealed-lacking", who = who))).chain(register).collect()
 }
 
 pub fn federation(ui: &WebUi) -> Result<std::rc::Rc<Federation>, Failure> {

@@ -64,7 +64,11 @@ pub fn ending(ui: &WebUi, exception: &Exception) -> Option<Section> {
 pub async fn end(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
     form.sure()?;
     let command = Command::EndException { name: name.parse()?, reason: form.get("reason").to_owned() };
-    ui.write(t!("about-end-exception", name = name), command).await?;
+    let exception = ui.live.one_typed::<Exception>(Kind::Exception, name);
+    let is_requested = exception.is_some_and(|one| one.approvals.len() < EXCEPTION_APPROVALS);
+    let about =
+        if is_requested { t!("about-reject-exception", name = name) } else { t!("about-end-exception", name = name) };
+    ui.write(about, command).await?;
     ui.live.hurry();
     Ok(path("/exceptions", name))
 }

@@ -1,7 +1,8 @@
 //! The consequences of an exclusion, and why a member was excluded.
 
+use verbund_machine::planner::Protection;
 use verbund_machine::{Impact, Moved};
-use verbund_model::resource::{Order, RecordedDirective};
+use verbund_model::resource::{Order, RecordedDirective, Waiting};
 use verbund_model::view::Kind;
 use verbund_model::{OrgName, SiteName};
 use verbund_operations::exclusion::Unchanged;
@@ -20,6 +21,11 @@ pub fn consequences(impact: &Impact, unchanged: &Unchanged) -> Vec<Section> {
     if !stopping.is_empty() {
         blocks.push(Block::alert(Tone::Bad, t!("page-impact-stopping", count = stopping.len())));
     }
+    let unconfirmed = stopping
+        .iter()
+        .filter(|one| matches!(one.waiting, Some(Waiting::Fence { .. })) && one.protection == Protection::Confirmation);
+    let unconfirmed = unconfirmed.count();
+    blocks.extend((unconfirmed > 0).then(|| Block::Text(t!("page-impact-confirm", count = unconfirmed))));
     let groups = [
         (t!("page-impact-stop", count = stopping.len()), stopping),
         (t!("page-impact-move", count = moving.len()), moving),

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use verbund_model::OrgName;
 use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, Site, UserRole};
 use verbund_model::view::Kind;
+use verbund_operations::lists::runs_workloads;
 
 use crate::WebUi;
 
@@ -28,8 +29,7 @@ impl Me {
 
     /// Returns the organisation whose workloads the user may change.
     pub fn runs_workloads_of(&self) -> Option<&OrgName> {
-        let role = self.roles.iter().find(|one| one.role == UserRole::Softwarebetreiber && one.sites.is_empty());
-        role.map(|one| &one.organisation)
+        self.roles.iter().find(|one| runs_workloads(one)).map(|one| &one.organisation)
     }
 
     /// Returns true if the user may change a site and its clusters.

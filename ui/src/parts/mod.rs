@@ -1,5 +1,6 @@
 //! Sections that several pages show, and helpers for all pages.
 
+pub mod blocked;
 pub mod capacity;
 pub mod clusters;
 pub mod coordinators;
@@ -18,6 +19,7 @@ pub mod status;
 pub mod suspensions;
 pub mod tasks;
 pub mod terms;
+pub mod timeline;
 pub mod waiting;
 pub mod workloads;
 
@@ -31,15 +33,21 @@ use crate::html::{Block, Cell, Field, Page, Section, Table, Tone};
 /// Everything that expires within this time is marked, and listed on the overview.
 pub const SOON_MS: u64 = 60 * 24 * 60 * 60 * 1000;
 
-/// Returns a page with an error and its remedies.
-pub fn failed(failure: &Failure) -> Page {
-    let remedy = failure.remedies().map(Cell::from).collect();
-    let title = t!("page-failed");
-    Page {
-        title,
-        lead: vec![Block::Alert { tone: Tone::Bad, title: failure.problem().to_owned(), lines: remedy }],
-        ..Page::default()
+/// Returns the message with an error and its remedies.
+pub fn failed(failure: &Failure) -> Vec<Block> {
+    let lines = failure.remedies().map(Cell::from).collect();
+    vec![Block::Alert { tone: Tone::Bad, title: failure.problem().to_owned(), lines }]
+}
+
+/// Returns a page with an error. Its heading says what failed, unless that is too long for a heading.
+pub fn error_page(failure: &Failure) -> Page {
+    const LONGEST_HEADING: usize = 80;
+    if failure.problem().chars().count() > LONGEST_HEADING {
+        return Page { title: t!("page-failed"), lead: failed(failure), ..Page::default() };
     }
+    let lines = failure.remedies().map(Cell::from).collect();
+    let lead = vec![Block::Alert { tone: Tone::Bad, title: t!("page-failed"), lines }];
+    Page { title: heading(failure.problem().trim_end_matches('.')), lead, ..Page::default() }
 }
 
 /// Returns a text with a capital first letter, as headings have it.

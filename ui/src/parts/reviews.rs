@@ -95,14 +95,13 @@ pub async fn review(ui: &WebUi, name: &str, form: &Input) -> Result<String, Fail
 
 /// Returns the cause of a change. If it was a verdict, this names the site or cluster.
 pub fn cause(ui: &WebUi, description: &str) -> String {
-    let text = verbund_texts::happened(description);
     let verdict =
         verbund_texts::verdict_of(description).and_then(|index| ui.live.one_typed::<Verdict>(Kind::Verdict, index));
     match verdict.as_ref().map(|verdict| &verdict.finding) {
-        Some(VoterFinding::Unreachable { site, .. }) => t!("page-cause-site", site = site.as_str(), text = text),
+        Some(VoterFinding::Unreachable { site, .. }) => t!("page-cause-site", site = site.as_str()),
         Some(VoterFinding::LeaseEnded { cluster, .. }) => {
-            t!("page-cause-cluster", cluster = cluster.as_str(), text = text)
+            t!("page-cause-cluster", cluster = cluster.as_str())
         }
-        Some(VoterFinding::Returned { .. }) | None => text,
+        Some(VoterFinding::Returned { .. }) | None => verbund_texts::happened(description),
     }
 }

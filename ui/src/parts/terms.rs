@@ -1,10 +1,11 @@
 //! The terms of the Rahmenwerk, such as zones and protection needs, in words and in forms.
 
 use verbund_client::failure::Failure;
-use verbund_model::resource::ClusterSpec;
+use verbund_model::resource::{ClusterSpec, Confidentiality, Placement, Schutzbedarf, Stage, Workload, Zone};
 use verbund_texts::t;
 
-use crate::html::Field;
+use crate::html::{Block, Field};
+use crate::parts::facts;
 use crate::server::input::Input;
 
 fn name(kind: &str, word: &impl ToString) -> String {
@@ -13,10 +14,26 @@ fn name(kind: &str, word: &impl ToString) -> String {
 
 /// Describes what a cluster is approved for.
 pub fn approved(spec: &ClusterSpec) -> String {
+    described(spec.zone, spec.schutzbedarf, spec.confidentiality, spec.stage)
+}
+
+/// Returns the properties of a workload. The command line has the values of the document there; the page has words.
+pub fn of_workload(workload: &Workload, placement: Option<&Placement>) -> Block {
+    let wanted = &workload.spec.requirements;
+    let mut block = facts(verbund_view::workloads::facts(workload, placement));
+    if let Block::Facts(all) = &mut block
+        && let Some((_, value)) = all.iter_mut().find(|(name, _)| *name == t!("cluster-place"))
+    {
+        *value = described(wanted.zone, wanted.schutzbedarf, wanted.confidentiality, wanted.stage).into();
+    }
+    block
+}
+
+fn described(zone: Zone, need: Schutzbedarf, data: Confidentiality, stage: Stage) -> String {
     // The explanation after a colon is meant for forms.
-    let zone = name("zone", &spec.zone).split(':').next().unwrap_or_default().to_owned();
-    let need = t!("page-protection-need", need = name("schutzbedarf", &spec.schutzbedarf));
-    [zone, need, name("confidentiality", &spec.confidentiality), name("stage", &spec.stage)].join(" · ")
+    let zone = name("zone", &zone).split(':').next().unwrap_or_default().to_owned();
+    let need = t!("page-protection-need", need = name("schutzbedarf", &need));
+    [zone, need, name("confidentiality", &data), name("stage", &stage)].join(" · ")
 }
 
 /// Returns the terms of the Rahmenwerk as options, with their names in the current language.

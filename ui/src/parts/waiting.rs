@@ -8,11 +8,13 @@ use verbund_model::resource::{Action, ChangeKind, ChangeTicket, Proposal};
 use verbund_model::view::Kind;
 use verbund_operations::status::{Waiting, Waits, is_excluded};
 use verbund_operations::upgrade;
-use verbund_texts::{local_of, t};
+use verbund_texts::{listed, local_of, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Section, Table, Tone};
+use crate::parts::blocked::{self, Need};
 use crate::parts::me::Me;
+use crate::parts::sites::silences;
 use crate::parts::{decides, path, reviews, section};
 
 /// The open matters, as rows of a table.
@@ -34,6 +36,7 @@ impl ToDo {
         }
         let (waiting, mut all) = (Waiting::read(&ui.live).await, Self::default());
         all.add_proposals(ui, &waiting.proposals);
+        all.add_blocked(ui);
         let kinds = [
             (t!("status-admission"), "/admissions", &waiting.sites),
             (t!("status-exception"), "/exceptions", &waiting.exceptions),
@@ -78,6 +81,35 @@ impl ToDo {
             if is_mine {
                 self.hand_overs.insert(organisation, all.into_iter().map(|(_, proposal)| proposal).collect());
             }
+        }
+    }
+
+    /// Adds the workloads that wait for a person. Each entry leads to the first of them.
+    fn add_blocked(&mut self, ui: &WebUi) {
+        const NAMED: usize = 5;
+        for ((need, is_mine), workloads) in blocked::needs(ui, &Me::of(ui), &silences(ui)) {
+            let (first, count) = (workloads[0].as_str(), workloads.len());
+            let names = listed(workloads.iter().take(NAMED)) + if count > NAMED { ", …" } else { "" };
+            let (what, page, text) = match need {
+                Need::Decision => (
+                    Cell::marked(Tone::Bad, t!("page-need-decision")),
+                    if is_mine { "/move?how=failover" } else { "" },
+                    t!("page-need-decision-text", count = count),
+                ),
+                Need::Confirmation(cluster) => (
+                    Cell::marked(Tone::Bad, t!("page-need-confirmation")),
+                    "#runs",
+                    t!("page-need-confirmation-text", count = count, cluster = cluster.as_str()),
+                ),
+                Need::Move(cluster) => (
+                    t!("page-need-move").into(),
+                    "/move?how=relocate",
+                    t!("page-need-move-text", count = count, cluster = cluster.as_str()),
+                ),
+            };
+            let placement = ui.live.one(Kind::Placement, first);
+            let since = placement.as_ref().map_or("-", |one| &one.metadata.changed);
+            self.add(is_mine, what.to(path("/workloads", first) + page), format!("{text}: {names}"), since);
         }
     }
 

@@ -10,8 +10,9 @@ use verbund_texts::{local, t};
 
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Section, Table, Tone};
+use crate::parts::me::Me;
 use crate::parts::sites::silences;
-use crate::parts::{path, section};
+use crate::parts::{blocked, path, section};
 
 /// Shows the copies of a workload, and what it waits for.
 pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
@@ -43,17 +44,18 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
         empty: t!("copy-none"),
     };
     let waiting = placement.and_then(|placement| placement.waiting.as_ref());
-    let alert = waiting.map(|waiting| Block::Alert {
-        tone: Tone::Warning,
-        title: placing::waiting(waiting),
-        lines: placement.and_then(verbund_operations::progress::hint).map(Cell::from).into_iter().collect(),
-    });
-    let confirm = placement.and_then(confirm_stopped);
+    let confirmer = match waiting {
+        Some(Waiting::Fence { cluster }) => blocked::confirmer(ui, &Me::of(ui), cluster),
+        _ => None,
+    };
+    let lines = confirmer.iter().map(|confirmer| confirmer.text.as_str().into()).collect();
+    let alert = waiting.map(|waiting| Block::Alert { tone: Tone::Warning, title: placing::waiting(waiting), lines });
+    let confirm = placement.filter(|_| confirmer.is_some_and(|confirmer| confirmer.is_me)).and_then(confirm_stopped);
     section("runs", t!("page-runs"), alert.into_iter().chain([Block::Table(table)]).chain(confirm).collect())
 }
 
 /// Returns the form to confirm that the old copy has stopped, if the next copy waits for that.
-pub fn confirm_stopped(placement: &Placement) -> Option<Block> {
+fn confirm_stopped(placement: &Placement) -> Option<Block> {
     let Some(Waiting::Fence { cluster }) = &placement.waiting else { return None };
     let epoch = placement.copies.iter().find(|copy| copy.cluster == *cluster)?.epoch;
     let (workload, at) = (placement.workload.to_string(), cluster.to_string());

@@ -2,7 +2,7 @@
 
 use http::{HeaderMap, header};
 use http_body_util::{BodyExt as _, Limited};
-use hyper::body::Incoming;
+use hyper::body::{Bytes, Incoming};
 use verbund_client::failure::Failure;
 use verbund_identity::sha256;
 use verbund_model::Hash;
@@ -20,13 +20,13 @@ pub struct Input(Vec<Entry>);
 struct Entry {
     field: String,
     text: String,
-    /// SHA-256 of an uploaded file.
-    digest: Option<Hash>,
+    /// The content of an uploaded file.
+    file: Option<Bytes>,
 }
 
 impl Entry {
     fn text((field, text): (String, String)) -> Self {
-        Self { field, text, digest: None }
+        Self { field, text, file: None }
     }
 }
 
@@ -61,7 +61,12 @@ impl Input {
 
     /// Returns the SHA-256 of an uploaded file; `None` if there is none.
     pub fn digest(&self, name: &str) -> Option<Hash> {
-        self.first(name)?.digest
+        self.file(name).map(|bytes| sha256(&bytes))
+    }
+
+    /// Returns the content of an uploaded file; `None` if there is none.
+    pub fn file(&self, name: &str) -> Option<Bytes> {
+        self.first(name)?.file.clone()
     }
 
     /// Returns true if a checkbox was ticked.
@@ -93,7 +98,7 @@ pub async fn read(headers: &HeaderMap, body: Incoming) -> Result<Input, Failure>
         let is_file = part.file_name().is_some_and(|name| !name.is_empty());
         let bytes = part.bytes().await?;
         let text = if bytes.len() <= MAX_TEXT { String::from_utf8_lossy(&bytes).into_owned() } else { String::new() };
-        fields.push(Entry { field, text, digest: is_file.then(|| sha256(&bytes)) });
+        fields.push(Entry { field, text, file: is_file.then_some(bytes) });
     }
     Ok(Input(fields))
 }

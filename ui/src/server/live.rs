@@ -18,6 +18,7 @@ use verbund_model::view::{Change, Kind, Resource};
 use verbund_model::{KeyId, OrgName, SiteName};
 use verbund_operations::lists::{Lists, organisation_of};
 
+use crate::server::arrivals::Arrivals;
 use crate::server::drills::Drills;
 
 /// How often a site is asked for its status.
@@ -52,6 +53,7 @@ pub struct Live {
     /// The user's key.
     me: Option<KeyId>,
     pub drills: Drills,
+    pub arrivals: Arrivals,
     resources: RefCell<Resources>,
     last_status: RefCell<Option<Rc<LastStatus>>>,
     /// The latest statuses of the other sites, and when they were requested.
@@ -188,6 +190,14 @@ impl Live {
         }
     }
 
+    /// Notes a state of a placement. `is_change` is false if the watch began with it.
+    fn see_placement(&self, resource: &Resource, is_change: bool) {
+        self.drills.see(resource);
+        if let Ok(placement) = from_resource(resource) {
+            self.arrivals.see(&placement, &resource.metadata.changed, is_change);
+        }
+    }
+
     async fn watch(&self, client: &Client) {
         loop {
             let mut first = Some(Resources::new());
@@ -196,7 +206,7 @@ impl Live {
                     Watched::Resource(resource) => put(first.get_or_insert_default(), *resource),
                     Watched::Live => {
                         self.resources.replace(first.take().unwrap_or_default());
-                        self.every(Kind::Placement).iter().for_each(|one| self.drills.see(one));
+                        self.every(Kind::Placement).iter().for_each(|one| self.see_placement(one, false));
                         self.changed();
                     }
                     Watched::Change(event) => {
@@ -206,7 +216,7 @@ impl Live {
                             resources.entry(event.resource.kind).or_default().remove(name);
                         } else {
                             if event.resource.kind == Kind::Placement {
-                                self.drills.see(&event.resource);
+                                self.see_placement(&event.resource, true);
                             }
                             put(&mut resources, event.resource);
                         }

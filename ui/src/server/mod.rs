@@ -1,6 +1,8 @@
 //! Access control, requests and responses, and the live state of the federation.
 
 pub mod answer;
+pub mod arrivals;
+pub mod charts;
 pub mod drains;
 pub mod drills;
 pub mod gate;

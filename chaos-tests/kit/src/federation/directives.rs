@@ -17,6 +17,22 @@ use crate::cli::{PASSPHRASE, Said};
 const SILENCE: Duration = Duration::from_secs(5);
 
 impl Federation {
+    /// Tells users the address of a site's API, so that their contexts can turn to it.
+    pub fn advertise_api(&self, site: usize) -> Result<()> {
+        let (at, node) = (&self.sites[site], self.node_of(site, 0)?.to_string());
+        let (peers, api) = (at.peer_address(), format!("api={}", at.admin_address()));
+        self.cli
+            .run(&["--context", &at.name, "update", "node", &node, "--address", &peers, "--address", &api])
+            .map(drop)
+    }
+
+    /// Registers the sealing keys of all coordinators, so that exclusions are sealed instead of being passed on as files.
+    pub fn register_sealing_keys(&self) -> Result<()> {
+        let register =
+            |number| self.cli.run(&["--context", &coordinator(number), "coordinator", "sealing-key"]).map(drop);
+        (1..=self.settings.coordinators).try_for_each(register)
+    }
+
     /// As the first coordinator, creates and signs the exclusion of a site. Returns the output of the command, and the path of
     /// the directive.
     pub fn draw_up(&self, site: usize, more: &[&str]) -> Result<(Said, String)> {

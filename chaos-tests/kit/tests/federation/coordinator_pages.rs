@@ -27,6 +27,7 @@ async fn two_coordinators_decide_in_their_browsers() {
     exception(&federation, &one).await.unwrap();
     name(&federation, &one, &two).await.unwrap();
     suspension(&federation, &one, &two).await.unwrap();
+    sealing_keys(&one, &two).await.unwrap();
     directive_as_file(&federation, &one, &two).await.unwrap();
     exclusion(&federation, &one, &two).await.unwrap();
     task(&federation, &one, &two).await.unwrap();
@@ -48,7 +49,7 @@ async fn evidence(federation: &Federation, one: &Browser, two: &Browser) -> Resu
     one.click("#evidence [href='/evidence/c5-s1']").await?;
     one.fill("#review form:has(.grave) [name=reason]", "it is of another building").await?;
     one.click("#review button.grave").await?;
-    one.until("h1", "That did not work").await?;
+    one.until("#frame-lead .bad", "The action failed").await?;
     one.go("/evidence/c5-s1").await?;
     one.until("#review", "not reviewed yet").await?;
     one.fill("#review form:has(.grave) [name=reason]", "it is of another building").await?;
@@ -124,7 +125,7 @@ async fn suspension(federation: &Federation, one: &Browser, two: &Browser) -> Re
     one.go("/sites/s3").await?;
     one.fill("#suspension [name=reason]", "odd sign-ins").await?;
     one.click("#suspension button").await?;
-    one.until("h1", "That did not work").await?;
+    one.until("#frame-lead .bad", "The action failed").await?;
     ensure!(standing()?["status"]["standing"] == "active", "the site was suspended without confirmation");
     one.go("/sites/s3").await?;
     one.fill("#suspension [name=reason]", "odd sign-ins").await?;
@@ -169,10 +170,29 @@ async fn replacement(federation: &Federation, one: &Browser, two: &Browser) -> R
     two.until_true("the former coordinator leaving the list", gone).await.map(drop)
 }
 
-/// An exclusion that must not be visible in advance. The second coordinator signs its file, and neither signature is written to
+/// Without sealing keys, the page says that an exclusion is passed on as a file. Both coordinators register theirs.
+async fn sealing_keys(one: &Browser, two: &Browser) -> Result<()> {
+    // The page knows no site but s1, so it asks before it tells s1 of its own exclusion.
+    one.go("/exclusion?site=s1&reason=sold").await?;
+    one.click("#begin button").await?;
+    one.until("#frame-lead .warning", "it learns of the exclusion").await?;
+    one.click("#target [name=ask-target]").await?;
+    one.click("#target button").await?;
+    one.until("#sign", "It cannot be sealed").await?;
+    let register = "form[action='/coordinators/sealing-key'] button";
+    for page in [one, two] {
+        page.go("/exclusion").await?;
+        page.click(register).await?;
+        page.until("#list", "").await?;
+        page.until_gone(register).await?;
+    }
+    Ok(())
+}
+
+/// An exclusion that must leave no trace in advance. The second coordinator signs its file, and neither signature is written to
 /// the log.
 async fn directive_as_file(federation: &Federation, one: &Browser, two: &Browser) -> Result<()> {
-    let proposals = || federation.cli.json(&["--context", "s1", "get", "proposals"]);
+    let proposals = || federation.cli.json(&["--context", "s1", "get", "sealed-signatures"]);
     let before = proposals()?;
     one.go("/exclusion?site=s3").await?;
     one.fill("#reason", "they read along").await?;
@@ -211,7 +231,7 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     one.go("/exclusion").await?;
     one.fill("#reason", "the keys were copied").await?;
     one.click("#begin button").await?;
-    one.until("h1", "That did not work").await?;
+    one.until("#frame-lead .bad", "The action failed").await?;
     let prepare = async || {
         one.go("/exclusion?site=s3").await?;
         one.fill("#reason", "the keys were copied").await?;
@@ -221,7 +241,7 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     // Without the tick, nothing is signed.
     prepare().await?;
     one.click("#sign button.grave").await?;
-    one.until("h1", "That did not work").await?;
+    one.until("#frame-lead .bad", "The action failed").await?;
     // The page links back, with all fields filled in.
     one.click("#frame-lead a").await?;
     one.until("#impact", "2 of 3").await?;
@@ -243,9 +263,19 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     one.until("#frame-lead", "You have signed").await?;
     ensure!(one.run("return location.pathname").await? == here, "the exclusion was proposed a second time");
 
+    // The member to be excluded finds nothing on its pages, and cannot open the draft.
+    let theirs = Ui::start(&federation.cli, "s3").await?;
+    let target = Browser::open(&federation.cli, &theirs).await?;
+    for (path, text) in [(here, "is not sealed for your key"), ("/todo", "To do"), ("/record", "sealed draft")] {
+        target.go(path).await?;
+        target.until("main", text).await?;
+        ensure!(!target.text("main").await?.contains("the keys were copied"), "{path} warns the member");
+    }
+    drop((target, theirs));
+
     two.go("/").await?;
     two.until("#frame-lead .bad", "An exclusion waits for your signature").await?;
-    two.until("#waiting", "the keys were copied").await?;
+    two.until("#waiting", "sealed exclusion has 1 of 2").await?;
     two.click(&format!("#waiting [href='{here}']")).await?;
     two.until("#frame-lead .bad", "Yours is the last signature").await?;
     two.until("#what", "the keys were copied").await?;
@@ -255,7 +285,7 @@ async fn exclusion(federation: &Federation, one: &Browser, two: &Browser) -> Res
     );
     // Without the tick, nothing is signed.
     two.click("#sign button.grave").await?;
-    two.until("h1", "That did not work").await?;
+    two.until("#frame-lead .bad", "The action failed").await?;
     let standing = || federation.cli.json(&["--context", "s1", "get", "sites", "s3"]);
     ensure!(standing()?["status"]["standing"] == "active", "the site was excluded without confirmation");
     two.go(here).await?;

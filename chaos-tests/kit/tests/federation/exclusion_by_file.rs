@@ -86,7 +86,7 @@ async fn excluded_site_is_disconnected_everywhere() {
         shown.contains("voters remain") && shown.contains("stays a member"),
         "the command must show the consequences: {said:?}"
     );
-    assert!(said.err.contains("--file-only"), "the command must mention --file-only: {said:?}");
+    assert!(said.err.contains("as a file"), "without sealing keys, the directive is a file: {said:?}");
     let said = federation.hand_in(1, &file, "1s").unwrap();
     assert_eq!(said.code, 1, "{said:?}");
     federation.reads(1, &theirs).await.unwrap();

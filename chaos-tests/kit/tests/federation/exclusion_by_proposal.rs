@@ -1,4 +1,4 @@
-//! An exclusion through a proposal in the log: the next coordinator finds it in the federation, sees its consequences, and signs
+//! An exclusion through an unsealed proposal in the log: the next coordinator finds it in the federation, sees its consequences, and signs
 //! it there with one command. It takes effect with the last signature, as if it had been submitted as a file. A site that is
 //! rebuilt later takes the directive's record from the state, although its signers are no longer coordinators.
 
@@ -15,7 +15,7 @@ async fn last_signature_enforces_a_proposed_exclusion() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(4, settings).await.unwrap();
     let out = 3;
-    let (said, _) = federation.draw_up(out, &[]).unwrap();
+    let (said, _) = federation.draw_up(out, &["--unsealed"]).unwrap();
     assert_eq!(said.code, 8, "{said:?}");
     let drawn: Value = serde_json::from_str(&said.out).unwrap();
     let proposal = drawn["proposal"].as_str().unwrap_or_else(|| panic!("{said:?}"))[..12].to_owned();

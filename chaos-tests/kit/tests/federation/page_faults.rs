@@ -27,9 +27,7 @@ async fn page_is_never_green_without_proof() {
 
 /// Runs `fixed-1` to `fixed-4`, which fit only at s3, and `aaa` with a standby. Tells users the address of s2.
 async fn furnish(federation: &Federation) -> Result<()> {
-    let (second, node) = (&federation.sites[1], federation.node_of(1, 0)?.to_string());
-    let (peers, api) = (second.peer_address(), format!("api={}", second.admin_address()));
-    federation.cli.run(&["--context", "s2", "update", "node", &node, "--address", &peers, "--address", &api])?;
+    federation.advertise_api(1)?;
     let operator = Operator::new(federation, "ops", 0).await?;
     operator.settle_at(federation, 0, &[Workload::new("aaa", Mode::Parallel { copies: 1 })?]).await?;
     let mut all = Vec::new();
@@ -102,6 +100,17 @@ async fn lost_daemon(federation: &mut Federation, page: &Browser) -> Result<()> 
     page.go("/workloads").await?;
     page.until(MESSAGES, "No connection to s2 since").await?;
     page.until_gone("main .good").await?;
+    // The reason is in the language of the page, too.
+    let language = |code: &str| format!("fetch('/language', {{ method: 'POST', body: 'language={code}' }})");
+    page.run(&language("de")).await?;
+    page.go("/").await?;
+    page.until(MESSAGES, "Keine Verbindung zu s2 seit").await?;
+    let german = page.text("body").await?;
+    let english =
+        german.split_whitespace().find(|word| ["the", "is", "are", "not", "no", "of", "reading"].contains(word));
+    ensure!(english.is_none(), "{english:?} in {german}");
+    page.run(&language("en")).await?;
+    page.go("/").await?;
     federation.sites[1].thaw()?;
     page.until("#frame-source:not(.stale)", "Reported by").await.map(drop)
 }

@@ -1,9 +1,11 @@
 //! Tasks that users finish on the page, in a real browser.
 
+use std::process::Command;
+
 use anyhow::{Result, ensure};
-use serde_json::json;
+use serde_json::{Value, json};
 use verbund_kit::federation::COORDINATOR;
-use verbund_kit::{Browser, Federation, Operator, Settings, Ui, Workload};
+use verbund_kit::{Browser, Federation, Operator, Settings, Ui, Workload, helm};
 use verbund_model::resource::Mode;
 
 const MESSAGES: &str = "#frame-messages";
@@ -23,12 +25,17 @@ async fn users_finish_their_tasks_on_the_page() {
 
     frame(&federation, &page).await.unwrap();
     only_own_actions(&page, &coordinator).await.unwrap();
+    drill_preview(&page).await.unwrap();
     drain(&page).await.unwrap();
     move_without_standby(&federation, &page).await.unwrap();
     create_and_delete(&page, &all[0]).await.unwrap();
+    create_from_a_chart(&federation, &page).await.unwrap();
+    outgrown_standby(&federation, &page, &all[1]).await.unwrap();
     rejection(&federation, &page, &coordinator).await.unwrap();
     operator.settle_at(&federation, 2, &all).await.unwrap();
     reviews(&mut federation, &page).await.unwrap();
+    timeline(&page).await.unwrap();
+    audit_log(&page).await.unwrap();
     hand_over(&federation, &page, &coordinator, &all[0]).await.unwrap();
 }
 
@@ -38,6 +45,10 @@ async fn frame(federation: &Federation, page: &Browser) -> Result<()> {
     page.until("#own-clusters", "s1-1").await?;
     ensure!(page.run("return document.querySelectorAll('nav a').length").await? == 5);
     ensure!(page.run("return document.querySelectorAll('.wide[tabindex]').length").await? == 0, "no table scrolls");
+    ensure!(
+        page.run("return [...document.querySelectorAll('caption')].some((one) => one.textContent === one.closest('section').querySelector('h2').textContent)").await? == false,
+        "a table is named twice"
+    );
     page.press("/").await?;
     page.type_text("wohn\u{e007}").await?;
     page.until("#list", "wohngeld").await?;
@@ -67,6 +78,13 @@ async fn only_own_actions(page: &Browser, coordinator: &Browser) -> Result<()> {
     coordinator.go("/workloads/kfz").await?;
     coordinator.until("#ways", "Only a Softwarebetreiber of o1").await?;
     coordinator.until_gone("main [href*='/move']").await.map(drop)
+}
+
+async fn drill_preview(page: &Browser) -> Result<()> {
+    page.go("/workloads/kfz").await?;
+    ensure!(page.text("#ways a").await? == "Move", "the first link is not the safe way");
+    page.click("#ways [href$='how=drill']").await?;
+    page.until("#plan", "A drill really moves the running workload").await.map(drop)
 }
 
 async fn drain(page: &Browser) -> Result<()> {
@@ -141,9 +159,22 @@ async fn create_and_delete(page: &Browser, sample: &Workload) -> Result<()> {
     page.until("#done", "bauamt").await?;
     page.click("#done a").await?;
     page.until("#runs .good", "ready").await?;
+    // The form's default asks a person before a failover, and the forecast says so.
+    page.go("/").await?;
+    page.until("#losses tr:has(.warning)", "one workload is down until a person").await?;
+    page.go("/workloads/bauamt").await?;
 
-    page.click("#ways [href$='/output']").await?;
+    page.click("#frame-lead [href$='/output']").await?;
     page.until("#wrote pre", "-1 ").await?;
+    page.until_true(
+        "a time in each line",
+        r"return /^\d{4}-.* s\d-1 /.test(document.querySelector('#wrote pre').innerText)",
+    )
+    .await?;
+    page.until("#wrote [name=container]", "").await?;
+    page.until("#wrote form[method=post] button", "Save").await?;
+    page.until("#noted", "Started").await?;
+    ensure!(!page.text("#noted").await?.contains("Warning"), "a healthy standby causes a warning");
     page.fill("#wrote [name=q]", "no such line\u{e007}").await?;
     page.until("#wrote", "Nothing found").await?;
 
@@ -153,6 +184,84 @@ async fn create_and_delete(page: &Browser, sample: &Workload) -> Result<()> {
     page.click("#facts button").await?;
     page.until(MESSAGES, "Done: deleting bauamt").await?;
     page.until("#list h2", "3 entries").await.map(drop)
+}
+
+async fn create_from_a_chart(federation: &Federation, page: &Browser) -> Result<()> {
+    let chart = federation.cli.path("amt");
+    std::fs::create_dir_all(chart.join("templates"))?;
+    std::fs::write(chart.join("Chart.yaml"), "apiVersion: v2\nname: amt\nversion: 1.0.0\n")?;
+    let objects = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: text}\n\
+                   data: {a: {{ required \"text is missing\" .Values.text }}}\n---\n\
+                   apiVersion: v1\nkind: Secret\nmetadata: {name: zugang}\nstringData: {a: {{ randAlphaNum 24 | quote }}}\n";
+    std::fs::write(chart.join("templates/all.yaml"), objects)?;
+    let packed = Command::new(helm()?).args(["package", "amt"]).current_dir(federation.cli.path("")).output()?;
+    ensure!(packed.status.success(), "{packed:?}");
+
+    page.go("/new").await?;
+    page.click("[href='/new?from=chart']").await?;
+    page.fill("#chart", &federation.cli.path("amt-1.0.0.tgz").display().to_string()).await?;
+    page.fill("#name", "amt").await?;
+    page.click("#new button").await?;
+    // After an error, the form still has the chart.
+    page.until("#frame-lead .bad", "text is missing").await?;
+    page.fill("#values", "text: guten-tag").await?;
+    page.click("#new button").await?;
+    page.until("#would", "standby").await?;
+    page.click("#would button").await?;
+    page.until("#done .good", "created").await?;
+    let stored = federation.cli.json(&["--context", "s1", "get", "workloads", "amt"])?.to_string();
+    ensure!(stored.contains("guten-tag") && stored.contains("amt-1.0.0") && !stored.contains("stringData"), "{stored}");
+    let secrets = federation.cli.run(&["--context", "s1", "get", "secrets", "-o", "name"])?;
+    ensure!(secrets.contains("secrets/amt."), "the chart's Secret is not sealed: {secrets}");
+    federation.cli.run(&["--context", "s1", "delete", "workload", "amt", "--yes"]).map(drop)
+}
+
+/// A workload grows until its standby's cluster has no room for it. The page and the command line warn.
+async fn outgrown_standby(federation: &Federation, page: &Browser, sample: &Workload) -> Result<()> {
+    let document = |name: &str, sites: &[&str], cores: u64| {
+        let mut spec = json!(sample.spec);
+        spec["organisation"] = "o1".into();
+        spec["requirements"]["sites"] = json!(sites);
+        spec["requirements"]["amounts"]["cpuMillis"] = json!(cores * 1_000);
+        if sites.len() == 1 {
+            spec["standby"] = Value::Null;
+        }
+        json!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": name }, "spec": spec })
+    };
+    federation.apply(0, "gross", &document("gross", &["s2"], 50))?;
+    federation.apply(0, "klein", &document("klein", &["s1", "s2"], 1))?;
+    let grown = document("klein", &["s1", "s2"], 20).to_string();
+    page.go("/apply").await?;
+    page.run(&format!("document.querySelector('#document').value = {}", json!(grown))).await?;
+    page.click("#write button").await?;
+    let warning = "The standby of klein on s2-1 could not take over. Not enough CPU";
+    page.until("#would", "20000").await?;
+    page.click("#would button").await?;
+    page.until("#frame-lead", warning).await?;
+    let file = federation.cli.path("grown.json");
+    std::fs::write(&file, grown)?;
+    let said = federation.cli.say(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
+    ensure!(said.err.contains(warning), "{said:?}");
+    let delete = |name| federation.cli.run(&["--context", "s1", "delete", "workload", name, "--yes"]).map(drop);
+    ["klein", "gross"].into_iter().try_for_each(delete)
+}
+
+async fn timeline(page: &Browser) -> Result<()> {
+    page.go("/workloads/kfz").await?;
+    page.until("#timeline", "From the first step to the last").await?;
+    page.until("#timeline tbody tr:first-child", "The other sites found s3 lost").await?;
+    page.until("#timeline tbody tr:has(.shares):nth-child(n+2)", "was told to").await?;
+    page.until("#timeline tbody tr:last-child", "was ready").await?;
+    let is_short =
+        "const time = document.querySelector('#timeline time'); return time.innerText.length < time.title.length";
+    page.until_true("a short time with the exact one as its tooltip", is_short).await.map(drop)
+}
+
+async fn audit_log(page: &Browser) -> Result<()> {
+    page.go("/record?machines=yes").await?;
+    ensure!(page.run("return document.querySelectorAll('#list tbody tr').length").await? == 100);
+    page.click("#list [href*='skip=100']").await?;
+    page.until("#list [href*='skip=0']", "").await.map(drop)
 }
 
 async fn rejection(federation: &Federation, page: &Browser, coordinator: &Browser) -> Result<()> {

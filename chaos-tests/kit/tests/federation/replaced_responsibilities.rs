@@ -71,6 +71,7 @@ async fn roles_owners_and_coordinator_keys_can_be_replaced() {
     scene.run("s3", &["apply", "-f", &file.display().to_string()], &[0, 6]);
     assert_eq!(scene.owner(), "o3");
     let out = scene.0.cli.path("o3.json").display().to_string();
+    scene.0.register_sealing_keys().unwrap();
     let exclude = ["exclude", "org", "o3", "--reason", "sold the keys"];
     let said = scene.run("coordinator-1", &[&exclude[..], &["--out", &out, "--yes"]].concat(), &[8]);
     let (_, hash) = said.err.split_once("begins with ").unwrap_or_else(|| panic!("{said:?}"));

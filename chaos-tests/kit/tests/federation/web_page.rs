@@ -46,11 +46,12 @@ async fn page_shows_a_failover_and_excludes_a_site() {
     // This variable shows later that the page was not reloaded, but updated itself.
     one.run("window.untouched = true").await.unwrap();
     let there = federation.another(lost).unwrap();
-    let took = one.until("#history", "moved because of verdict").await.unwrap();
+    let took = one.until("#history", "so its copies were placed again").await.unwrap();
     println!("on the screen {took:?} after the loss");
     assert_eq!(one.run("return window.untouched").await.unwrap(), true);
 
     // The first coordinator prepares the exclusion.
+    federation.register_sealing_keys().unwrap();
     let reason = "<img src=x onerror=document.title='hacked'>sold";
     one.go(&format!("/sites/{}", federation.sites[lost].name)).await.unwrap();
     // The agent's last report is no longer current.
@@ -112,7 +113,7 @@ async fn by_keys_alone(federation: &Federation, browser: &mut Browser, home: &st
     browser.enter("#ways [href$='how=drill']").await?;
     browser.until("#plan", home).await?;
     browser.enter("#plan button").await?;
-    browser.until("#frame-lead", "The drill went well").await?;
+    browser.until("#frame-lead", "The drill succeeded").await?;
     browser.enter("#next [href$='how=failback']").await?;
     browser.enter("#plan button").await?;
     let serves = format!(

@@ -313,7 +313,7 @@ async fn resources_match_the_description() {
             &others,
             &of_crypto,
             &[Kind::EvidenceReview, Kind::Task, Kind::Suspension, Kind::CoordinatorName],
-            &[Kind::Replication, Kind::Zone, Kind::ClusterAddresses],
+            &[Kind::Replication, Kind::Zone, Kind::ClusterAddresses, Kind::SealingKey, Kind::SealedSignature],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

@@ -316,6 +316,17 @@ fn zone() -> DnsZone {
     }))
 }
 
+fn sealing_key() -> PublicSealingKey {
+    PublicSealingKey { holder: KeyId::default(), key: Person::new(1).public() }
+}
+
+fn sealed_signature() -> SealedSignature {
+    let (hash, signer) = (Hash([1; 32]), KeyId::default());
+    let recipients = [(signer, Recipient { key: sealing_key().key, sealed: Der(vec![1]) })].into();
+    let ciphertext = Der(vec![1]);
+    SealedSignature { name: hash, draft: hash, signer, number: 1, coordinator_set_version: 1, ciphertext, recipients }
+}
+
 fn cluster_addresses() -> ClusterAddresses {
     read(json!({"cluster": "c", "addresses": {"internet": ["192.0.2.1", "2001:db8::1"]}}))
 }
@@ -374,6 +385,8 @@ fn commands() -> Vec<Command> {
         Command::Apply { resource: WrittenResource::CoordinatorName(coordinator_name()) },
         Command::Apply { resource: WrittenResource::Zone(zone()) },
         Command::Apply { resource: WrittenResource::ClusterAddresses(cluster_addresses()) },
+        Command::Apply { resource: WrittenResource::SealingKey(sealing_key()) },
+        Command::Apply { resource: WrittenResource::SealedSignature(sealed_signature()) },
         Command::ReportDatabase { cluster: name("c"), workload: name("w"), report: database_reports().remove(0) },
         Command::OpenIncident { name: name("i"), workload: name("w"), reason: "r".into(), customer: Some(name("o")) },
         Command::Invite { key: key.clone(), site: name("s"), organisation: name("o"), expires: 1 },
@@ -727,6 +740,8 @@ fn rare_resources_match_their_schemas() {
     objects.push(Object::Replication(held(replication())));
     objects.push(Object::Zone(held(zone())));
     objects.push(Object::ClusterAddresses(held(cluster_addresses())));
+    objects.push(Object::SealingKey(held(sealing_key())));
+    objects.push(Object::SealedSignature(held(sealed_signature())));
     let beside = [None, Some(Hash([3; 32])), None];
     objects.extend(orders().into_iter().zip(beside).map(|both| Object::Directive(held(recorded(both)))));
     for object in objects {

@@ -157,6 +157,10 @@ fn command_told(state: &State, command: &Command) -> String {
             let addresses = listed(set.addresses.values().flatten());
             t!("did-apply-addresses", cluster = set.cluster.to_string(), addresses = addresses)
         }
+        C::Apply { resource: WrittenResource::SealingKey(_) } => t!("did-register-sealing-key"),
+        C::Apply { resource: WrittenResource::SealedSignature(sealed) } => {
+            t!("did-seal-signature", hash = sealed.draft.short())
+        }
         C::Delete { kind: Kind::Suspension, name } => t!("did-end-suspension", name = name.as_str()),
         C::Delete { kind, name } => t!("did-delete", what = format!("{}/{name}", kind.plural())),
         C::OpenChange { name, workload, .. } => {

@@ -27,15 +27,20 @@ pub struct Outlook {
     pub warnings: Vec<String>,
 }
 
-/// Computes again what the first signer saw when the exclusion was drafted.
+/// Computes again what the first signer saw when the exclusion was drafted. Never asks a site to be excluded.
 pub async fn outlook(client: &Client, directive: &Directive) -> Outlook {
     let Some(wanted) = excluding(directive) else { return Outlook::default() };
-    let reason = match tokio::time::timeout(IMPACT_TIMEOUT, client.draw_up_elsewhere(&wanted)).await {
-        Ok(Ok((Drawn { directive: now, impact }, asked))) => {
-            let itself = asked.map(|site| t!("directive-asked-itself", site = site.to_string()));
+    let drawn = async {
+        match client.turn_from(&wanted).await? {
+            None => client.draw_up(&wanted).await,
+            Some(site) => Err(Failure::new(t!("directive-only-target", site = site.as_str()))),
+        }
+    };
+    let reason = match tokio::time::timeout(IMPACT_TIMEOUT, drawn).await {
+        Ok(Ok(Drawn { directive: now, impact })) => {
             let other = (now.order != directive.order).then(|| t!("directive-other-order"));
             let unchanged = Unchanged::read(client, &impact).await;
-            return Outlook { impact: Some(impact), unchanged, warnings: itself.into_iter().chain(other).collect() };
+            return Outlook { impact: Some(impact), unchanged, warnings: other.into_iter().collect() };
         }
         Ok(Err(failure)) => failure.problem().to_owned(),
         Err(_) => t!("client-deadline", seconds = IMPACT_TIMEOUT.as_secs()),
@@ -63,7 +68,7 @@ pub fn check_impact(impact: &Impact, accepts_quorum_loss: bool) -> Result<(), Fa
 }
 
 /// Returns the request from which an exclusion was drafted.
-fn excluding(directive: &Directive) -> Option<WantedExclusion> {
+pub(super) fn excluding(directive: &Directive) -> Option<WantedExclusion> {
     let (reason, accept_quorum_loss) = (directive.order.reason().to_owned(), directive.accept_quorum_loss);
     match &directive.order {
         Order::ExcludeSite { site, .. } => {

@@ -14,6 +14,7 @@ use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, Hash};
 use verbund_texts::t;
 
+use crate::directive::sealed::{self, Draft};
 use crate::directive::{act, drafted, parse, submit};
 use crate::from_resource;
 use crate::proposal::still_waiting;
@@ -30,14 +31,34 @@ pub enum Signed {
     Complete(SignedDirective),
 }
 
+/// Who can read an exclusion while it collects its signatures in the log.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Audience {
+    Coordinators,
+    /// Also the member to be excluded.
+    Everybody,
+}
+
 /// Proposes a directive in the log, so that the next coordinator finds it there. Fails with a translated message.
-pub async fn propose(client: &Client, signed: &SignedDirective) -> Result<Hash, String> {
-    let action = Action::IssueDirective { directive: signed.clone() };
-    let proposing = client.write(t!("about-propose-directive"), Command::Propose { action });
+pub async fn propose(
+    client: &Client,
+    federation: &Federation,
+    signed: &SignedDirective,
+    audience: Audience,
+) -> Result<Hash, String> {
+    let proposing = async {
+        if audience == Audience::Coordinators {
+            return sealed::begin(client, federation, signed).await;
+        }
+        let (about, action) = (t!("about-propose-directive"), Action::IssueDirective { directive: signed.clone() });
+        match client.write(about.clone(), Command::Propose { action }).await? {
+            Accepted::Waiting { subject, .. } => Ok(subject),
+            // No further signature is needed.
+            other => Err(Failure::new(crate::changes::outcome(&about, &other, None))),
+        }
+    };
     match tokio::time::timeout(PROPOSE_TIMEOUT, proposing).await {
-        Ok(Ok(Accepted::Waiting { subject, .. })) => Ok(subject),
-        // No further signature is needed.
-        Ok(Ok(other)) => Err(crate::changes::outcome(&t!("about-propose-directive"), &other, None)),
+        Ok(Ok(hash)) => Ok(hash),
         Ok(Err(failure)) => {
             let lines: Vec<&str> = std::iter::once(failure.problem()).chain(failure.remedies()).collect();
             Err(lines.join(". "))
@@ -46,19 +67,29 @@ pub async fn propose(client: &Client, signed: &SignedDirective) -> Result<Hash, 
     }
 }
 
-/// Returns the open proposal of the same exclusion, if another coordinator has begun one. Two proposals would share the
-/// signatures between them.
-pub async fn same(client: &Client, federation: &Federation, wanted: &Directive) -> Option<Hash> {
+/// Returns the open proposals that exclude the same member. Another one would share the signatures with them.
+pub async fn same(client: &Client, federation: &Federation, wanted: &Directive) -> Vec<Proposal> {
     let proposals = client.list_stale(Kind::Proposal).await.unwrap_or_default();
-    let mut open = proposals
+    let open = proposals
         .iter()
         .filter_map(|one| from_resource::<Proposal>(one).ok())
+        .chain(sealed::readable(client, federation).await)
         .filter(|one| !one.done && one.coordinator_set_version == federation.coordinators.version);
     let is_same = |proposal: &Proposal| {
         let directive = drafted(proposal).and_then(|signed| parse(signed).ok());
         directive.is_some_and(|one| one.number == wanted.number && act(&one.order) == act(&wanted.order))
     };
-    open.find(is_same).map(|proposal| proposal.hash)
+    open.filter(is_same).collect()
+}
+
+/// Returns the command that withdraws the author's signature or approval of a proposal.
+pub async fn withdrawal(client: &Client, proposal: Hash) -> Result<Command, Failure> {
+    let Some(draft) = Draft::named(client, &proposal).await? else {
+        return Ok(Command::WithdrawApproval { proposal });
+    };
+    draft.withdrawal(&client.author().await?.id()).ok_or_else(|| {
+        Failure::new(t!("reject-not-approved", hash = proposal.short())).remedy(t!("reject-not-approved-remedy"))
+    })
 }
 
 /// Signs a proposed directive with the context's key. Fails if the directive is no longer valid, or if somebody tampered with it.
@@ -66,16 +97,32 @@ pub async fn add_signature(client: &Client, federation: &Federation, proposal: &
     let mut signed = drafted(proposal).ok_or_else(|| Failure::internal("no directive"))?.clone();
     let author = client.author().await?;
     sign_directive(author, &mut signed)?;
-    match Directive::verify(&signed, federation, &AwsVerifier) {
-        Ok(_) => return Ok(Signed::Complete(signed)),
-        Err(DirectiveError::TooFew { .. }) => {}
-        Err(error) => return Err(error.into()),
+    if is_complete(&signed, federation)? {
+        return Ok(Signed::Complete(signed));
+    }
+    if let Some(draft) = Draft::named(client, &proposal.hash).await? {
+        let signed = draft.sign(client, federation, signed).await?;
+        if is_complete(&signed, federation)? {
+            return Ok(Signed::Complete(signed));
+        }
+        let (have, need) =
+            (u32::try_from(signed.signatures.len()).unwrap_or(u32::MAX), federation.coordinators.threshold);
+        return Ok(Signed::Waits(Accepted::Waiting { subject: proposal.hash, have, need }));
     }
     let own = signed.signatures.into_iter().find(|one| one.key == author.id());
     let signature = own.ok_or_else(|| Failure::internal("no signature"))?.signature;
     let command = Command::SignDirective { proposal: proposal.hash, signature };
     let accepted = client.write(t!("about-approve", hash = proposal.hash.short()), command).await?;
     Ok(Signed::Waits(still_waiting(client, proposal.hash, accepted).await?))
+}
+
+/// Returns true if enough coordinators have signed. Fails if the directive is invalid for another reason.
+fn is_complete(signed: &SignedDirective, federation: &Federation) -> Result<bool, Failure> {
+    match Directive::verify(signed, federation, &AwsVerifier) {
+        Ok(_) => Ok(true),
+        Err(DirectiveError::TooFew { .. }) => Ok(false),
+        Err(error) => Err(error.into()),
+    }
 }
 
 /// Signs a proposed directive without following its enforcement. After the last signature, it submits the directive to

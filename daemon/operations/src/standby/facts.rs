@@ -158,7 +158,7 @@ impl Details {
         let is_drill = |one: &&Rc<Resource>| one.spec["description"].as_str().is_some_and(verbund_texts::is_drill);
         let drills = changes.iter().filter(is_own).filter(is_drill);
         let drills = drills.filter_map(|one| {
-            let began = crate::silence::millis(&one.metadata.created)?;
+            let began = verbund_texts::millis_of(&one.metadata.created)?;
             Some(LastDrill { change: one.metadata.name.parse().ok()?, began })
         });
         let last_drill = drills.max_by_key(|drill| drill.began);

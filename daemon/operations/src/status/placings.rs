@@ -200,7 +200,8 @@ fn unreviewed(changes: &[Rc<Resource>], own: Option<&OrgName>) -> Option<StatusI
     } else {
         t!("status-placing-unreviewed-others", count = count, name = first.as_str())
     };
-    Some(StatusIssue::worth(text).about(Kind::Change, &first))
+    let plain = mine.then(|| t!("status-unreviewed-plain", count = count));
+    Some(StatusIssue { plain, ..StatusIssue::worth(text) }.about(Kind::Change, &first))
 }
 
 /// Reports a workload that waits. It is worse if no copy runs than if only one is missing. `members` are the clusters

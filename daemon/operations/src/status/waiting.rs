@@ -5,12 +5,13 @@ use std::rc::Rc;
 
 use verbund_identity::key_id;
 use verbund_join::counted;
-use verbund_model::resource::{Action, Admission, Exception, Federation, Proposal};
+use verbund_model::resource::{Action, Admission, Exception, Federation, Proposal, RecordedDirective};
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_model::{KeyId, OrgName};
 
 use crate::admission::open_requests;
 use crate::coordinators::CoordinatorNames;
+use crate::directive::sealed::Draft;
 use crate::directive::{drafted, is_carried_out, overtaken};
 use crate::failure::Failure;
 use crate::lists::Lists;
@@ -150,7 +151,38 @@ async fn proposals(lists: &impl Lists, federation: &Federation) -> Result<Vec<Wa
     let (proposals, recorded) = (lists.all(Kind::Proposal).await?, lists.all(Kind::Directive).await?);
     let names = CoordinatorNames::read(lists).await;
     let me = (lists.own_key(), lists.own_organisation().await);
-    open(&proposals, &recorded, federation, &names, &me)
+    let mut all = sealed(lists, federation).await?;
+    all.extend(open(&proposals, &recorded, federation, &names, &me)?);
+    Ok(all)
+}
+
+/// Returns the sealed exclusions, if the reader is a coordinator. It does not open them: that needs the passphrase.
+async fn sealed(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>, Failure> {
+    let me = lists.own_key();
+    // The id of a key in a token is unknown, so that reader may be a coordinator.
+    if me.is_some() && !decides(federation, me, &BTreeSet::new()) {
+        return Ok(Vec::new());
+    }
+    let drafts = Draft::read(lists).await?;
+    let recorded: Vec<Rc<RecordedDirective>> =
+        if drafts.is_empty() { Vec::new() } else { lists.all_typed(Kind::Directive).await? };
+    let waits = |draft: &Draft| {
+        let (signers, hash) = (draft.signers(), draft.name.short());
+        let (have, need) = (counted(federation, &signers).len(), federation.coordinators.threshold);
+        let (name, since) = (draft.name.to_string(), draft.metadata.created.clone());
+        let has_signed = me.is_some_and(|me| signers.contains(&me));
+        let command = format!("verbund approve {hash}");
+        if !draft.waits(federation, &recorded) {
+            return has_signed.then(|| Waits { name, since, text: t!("sealed-void"), command, ..Waits::default() });
+        }
+        let text = match me {
+            Some(me) if !draft.is_for(&me) => t!("sealed-waits-unreadable", have = have, need = need),
+            Some(_) if !has_signed => t!("sealed-waits-for-you", have = have, need = need),
+            _ => t!("sealed-waits", have = have, need = need),
+        };
+        Some(Waits { name, since, text, command, mine: me.is_some() && !has_signed, urgent: true })
+    };
+    Ok(drafts.iter().filter(|draft| draft.recorded(&recorded).is_none()).filter_map(waits).collect())
 }
 
 /// Returns the format that a proposal would switch on.

@@ -88,10 +88,10 @@ impact-findings = Befunde, die sie kennen
 directive-to-do-secrets = Noch zu tun: Die Ausgeschlossenen kennen diese Geheimnisse, darum müssen ihre Eigentümer sie ersetzen: { $secrets }. Welche noch fehlen, zeigt: verbund get secrets --to-rotate
 directive-to-do-findings = Noch zu tun: Die Ausgeschlossenen kennen die Einzelheiten dieser Befunde, darum sie zuerst beheben: { $findings }.
 impact-quorum-after = { $count ->
-    [one] Danach stimmt nur { $sites } ab. Fällt { $sites } aus, sind keine Änderungen möglich, und seine Fachverfahren stehen, bis { $sites } zurück ist
+    [one] Danach stimmt nur { $sites } ab, weil die Zahl der Stimmen ungerade bleibt. Fällt { $sites } aus, sind keine Änderungen möglich, und seine Fachverfahren stehen, bis { $sites } zurück ist
    *[other] Danach stimmen diese Standorte ab: { $sites }
 }
-directive-everybody-reads = Sobald Sie unterschreiben, kann jedes Mitglied den Vorschlag im Log lesen, auch das auszuschließende. Soll er geheim bleiben, bis er wirkt, mit Nein antworten und --file-only angeben: Dann wird nur die Datei weitergegeben.
+directive-everybody-reads = Sobald Sie unterschreiben, kann jedes Mitglied den Vorschlag im Log lesen, auch das auszuschließende.
 directive-compare = Am Telefon vergleichen, ob beide dieselbe Anordnung unterschreiben: Die Zeile HASH beginnt mit { $hash }
 directive-to-do-off = Noch zu tun: Die Systeme, die die Ausgeschlossenen noch betreiben, abschalten lassen, wo es geht.
 directive-owner-stays = Die Organisation { $organisation } bleibt Mitglied, und ihre Benutzer behalten Schlüssel und Rollen. Auch sie ausschließen: verbund exclude org { $organisation } --reason TEXT
@@ -99,3 +99,33 @@ impact-owner-stays = Bleibt Mitglied
 impact-owner = { $organisation }; diese Benutzer von { $organisation } behalten Schlüssel und Rollen: { $people }
 impact-standby-there = { $clusters } (nur Standby)
 column-prepared = Vorbereitet
+kind-sealing-keys = Versiegelungsschlüssel der Koordinatoren
+kind-sealed-signatures = Versiegelte Unterschriften
+about-sealing-key = Ihren Versiegelungsschlüssel eintragen
+about-seal-directive = Ihre Unterschrift für die anderen Koordinatoren versiegeln
+did-register-sealing-key = hat einen Versiegelungsschlüssel eingetragen
+did-seal-signature = hat den versiegelten Entwurf { $hash } unterschrieben
+sealed-for-all = Der Ausschluss wird für die Koordinatoren versiegelt. Bis er wirkt, sehen andere Mitglieder nur, dass Sie einen Entwurf unterschrieben haben.
+sealed-for-some = Der Ausschluss wird für die Koordinatoren versiegelt. Bis er wirkt, sehen andere Mitglieder nur, dass Sie einen Entwurf unterschrieben haben. Diese Koordinatoren haben keinen Versiegelungsschlüssel und brauchen zum Unterschreiben die Datei: { $who }.
+sealed-impossible = Sie müssen den Ausschluss als Datei an den nächsten Koordinator senden. Er lässt sich nicht versiegeln, weil diese Koordinatoren keinen Versiegelungsschlüssel haben: { $who }.
+sealed-or-file = Soll im Log keine Spur stehen, antworten Sie mit Nein und geben --file-only an.
+sealed-or-unsealed = Soll er ins Log, wo das Mitglied ihn lesen kann, antworten Sie mit Nein und geben --unsealed an.
+sealed-lacking = Diese Koordinatoren haben keinen Versiegelungsschlüssel und können Ausschlüsse nur als Datei erhalten: { $who }.
+sealed-lacking-command = Jeder trägt seinen ein mit: verbund coordinator sealing-key
+sealed-unreadable = der Ausschluss { $hash } ist nicht für Ihren Schlüssel versiegelt
+sealed-unreadable-remedy = Nur Koordinatoren können ihn lesen. Sind Sie einer, bitten Sie den Erstunterzeichner um die Datei, und tragen Sie Ihren Schlüssel für das nächste Mal ein: verbund coordinator sealing-key
+sealed-waits = ein versiegelter Ausschluss hat { $have } von { $need } Unterschriften
+sealed-waits-for-you = ein versiegelter Ausschluss hat { $have } von { $need } Unterschriften und wartet auf Ihre
+sealed-waits-unreadable = ein versiegelter Ausschluss hat { $have } von { $need } Unterschriften; Sie hatten keinen Versiegelungsschlüssel, bitten Sie daher einen Unterzeichner um die Datei
+sealed-void = ein versiegelter Ausschluss, den Sie unterschrieben haben, kann nicht mehr wirksam werden
+help-coordinator-sealing-key = Ihren Versiegelungsschlüssel eintragen, damit Sie versiegelte Ausschlüsse lesen können
+page-unsealed = Stattdessen unversiegelt im Log vorschlagen. Das Mitglied kann ihn dort lesen.
+page-register-sealing-key = Meinen Versiegelungsschlüssel eintragen
+column-signer = Unterzeichner
+directive-only-target = nur { $site } antwortet, der auszuschließende Standort, und die Frage würde ihn warnen
+directive-warns-target = nur { $site } antwortet, der auszuschließende Standort. Berechnet er die Folgen, erfährt er vom Ausschluss, und seine Antwort kann falsch sein
+directive-warns-target-remedy = Führen Sie „verbund status“ aus, damit der Kontext die Adressen anderer Standorte lernt, und versuchen Sie es erneut. Oder verwenden Sie den Kontext eines anderen Standorts.
+directive-ask-target = { $site } trotzdem fragen?
+page-ask-target = { $site } trotzdem fragen
+directive-own-site = Ihr Kontext { $context } verwendet den ausgeschlossenen Standort { $site }. Geben Sie ihm Adresse und Pin eines anderen Standorts: verbund context add { $context } --replace --address HOST:PORT --pin PIN
+sealed-only-target = Ihre Unterschrift lässt sich nicht versiegeln: Nur { $site } antwortet, der auszuschließende Standort, und er könnte falsche Versiegelungsschlüssel nennen

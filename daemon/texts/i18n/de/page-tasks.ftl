@@ -25,8 +25,8 @@ page-sites-needed = Fachverfahren stünden aus Platzmangel still, wenn einer die
 page-own-workloads = Ihre Fachverfahren
 page-own-clusters = Ihre Cluster
 page-activity = Letzte Änderungen
-page-cause-site = Standort { $site } ist ausgefallen; { $text }
-page-cause-cluster = keine Verbindung zum Cluster { $cluster }; { $text }
+page-cause-site = Standort { $site } ist ausgefallen, seine Kopien wurden neu platziert
+page-cause-cluster = keine Verbindung zum Cluster { $cluster }, seine Kopien wurden neu platziert
 page-health-down = ausgefallen
 page-health-unknown = unbekannt
 page-health-waits = wartend
@@ -134,7 +134,7 @@ page-new-text = Danach sehen Sie, wo das Fachverfahren laufen würde, und sein D
 page-have-document = Ich habe schon ein Dokument für Verbund
 page-new-questions = Manifeste und sechs Fragen
 page-manifests = Kubernetes-Manifeste
-page-manifests-hint = YAML oder JSON, etwa ein Deployment und ein Service. Für ein Chart fügen Sie die Ausgabe von „helm template“ ein. Geheimnisse setzen Sie danach auf der Seite des Fachverfahrens.
+page-manifests-hint = YAML oder JSON, etwa ein Deployment und ein Service. Geheimnisse setzen Sie danach auf der Seite des Fachverfahrens.
 page-manifests-file = Stattdessen eine Datei mit den Manifesten
 page-manifests-missing = Geben Sie mindestens ein Kubernetes-Manifest ein, oder wählen Sie eine Datei.
 page-workload-name-hint = Kleinbuchstaben, Ziffern und Bindestriche. So heißt auch der Namespace.
@@ -152,3 +152,50 @@ page-size-value = { $cores ->
 page-follow = Mitlesen
 page-follow-stop = Mitlesen beenden
 page-about-apply = Beliebige Ressourcen mit einem Dokument anlegen oder ändern
+page-timeline = Letzter Umzug
+page-since-beginning = Seit Beginn
+page-step-lost = Die anderen Standorte haben den Ausfall von { $site } festgestellt
+page-step-lease = Die Erlaubnis von { $cluster }, exklusive Fachverfahren zu betreiben, endete
+page-step-stop = Die Kopie auf { $cluster } wurde zum Stoppen aufgefordert
+page-step-active = Die Kopie auf { $cluster } wurde zum Starten aufgefordert
+page-step-ready = Die Kopie auf { $cluster } war bereit
+page-move-took = Vom ersten bis zum letzten Schritt: { $time }.
+page-ready-at-the-latest = Die neue Kopie war spätestens bereit: { $at }. Die genaue Zeit misst die Seite nur, solange „verbund ui“ läuft.
+page-move-under-way = Die neue Kopie ist noch nicht bereit.
+page-have-chart = Ich habe ein Helm-Chart
+page-have-manifests = Ich habe Kubernetes-Manifeste
+page-chart = Gepacktes Chart (.tgz, von „helm package“ oder „helm pull“)
+page-chart-other = Ein anderes gepacktes Chart statt des hochgeladenen
+page-chart-missing = Wählen Sie die Datei eines gepackten Charts.
+page-chart-values = Werte
+page-chart-values-hint = YAML wie in values.yaml. Leer lassen für die Vorgaben des Charts. Secrets, die das Chart erzeugt, werden versiegelt.
+page-chart-values-form = Die Werte müssen ein YAML-Dokument mit Namen und Werten sein, etwa „replicas: 2“.
+directive-next-withdraw = Ihre Unterschrift zurückziehen: { $command }
+page-coordinator-confirms = { $site } ist ausgeschlossen, die Meldung seines Agenten zählt also nicht mehr. Ein Koordinator muss bestätigen, dass die Kopie auf { $cluster } gestoppt ist.
+page-operator-confirms = Der Agent von { $cluster } meldet das, sobald er verbunden ist. Bleibt er weg, kann ein Plattformbetreiber von { $site } es bestätigen.
+page-need-decision = Failover entscheiden
+page-need-decision-text = { $count ->
+    [one] Ein Fachverfahren wartet auf die Entscheidung seines Betreibers
+   *[other] { $count } Fachverfahren warten auf die Entscheidung ihrer Betreiber
+}
+page-need-confirmation = Stopp bestätigen
+page-need-confirmation-text = { $count ->
+    [one] Ein Fachverfahren steht, bis jemand bestätigt, dass seine Kopie auf { $cluster } gestoppt ist
+   *[other] { $count } Fachverfahren stehen, bis jemand bestätigt, dass ihre Kopien auf { $cluster } gestoppt sind
+}
+page-need-move = Wegen Wartung verlegen
+page-need-move-text = { $count ->
+    [one] Eines Ihrer Fachverfahren läuft auf { $cluster }, der in Wartung ist
+   *[other] { $count } Ihrer Fachverfahren laufen auf { $cluster }, der in Wartung ist
+}
+page-loss-waits = { $count ->
+    [one] ein Fachverfahren steht, bis ein Mensch sein Failover entscheidet oder bestätigt
+   *[other] { $count } Fachverfahren stehen, bis ein Mensch ihr Failover entscheidet oder bestätigt
+}
+page-impact-confirm = { $count ->
+    [one] Eines davon startet erst wieder, wenn ein Koordinator bestätigt hat, dass seine alte Kopie gestoppt ist.
+   *[other] { $count } davon starten erst wieder, wenn ein Koordinator bestätigt hat, dass ihre alten Kopien gestoppt sind.
+}
+page-review-due = Diesen Notfall-Change prüfen
+page-step-returned = { $site } war zurück
+about-reject-exception = die Ausnahme { $name } ablehnen

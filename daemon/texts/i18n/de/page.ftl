@@ -11,7 +11,7 @@ page-no-contact = Keine Verbindung zu { $site } seit { $since }. Diese Seite zei
 page-source = Stand von { $site }, { $at }
 page-no-source = Noch hat kein Standort geantwortet.
 page-asking = Warten auf die Antwort eines Standorts
-page-failed = Das hat nicht funktioniert
+page-failed = Die Aktion ist fehlgeschlagen
 page-gone = Das gibt es nicht mehr.
 page-gone-remedy = Gehen Sie zurück und laden Sie die Seite neu.
 page-tick = Kreuzen Sie zum Bestätigen das Kästchen an.
@@ -58,8 +58,8 @@ page-active-there = Aktive Fachverfahren
 page-losses = Wenn ein Standort ausfällt
 page-loss-fine = alle Fachverfahren laufen weiter
 page-loss-standby = { $count ->
-    [one] alle Fachverfahren laufen weiter, eines ohne Standby
-   *[other] alle Fachverfahren laufen weiter, { $count } ohne Standby
+    [one] alle Fachverfahren laufen weiter, eines danach ohne Standby
+   *[other] alle Fachverfahren laufen weiter, { $count } danach ohne Standby
 }
 page-loss-stops = { $count ->
     [one] ein Fachverfahren steht, weil kein anderer Cluster passt
@@ -194,8 +194,8 @@ page-applied = Ergebnis
 page-change-this = Bearbeiten
 page-new-workload = Fachverfahren anlegen
 page-start-empty-all = Hinnehmen, dass Fachverfahren, die dadurch umziehen, mit leeren Volumes starten.
-page-no-files = Das Feld „{ $field }“ nennt andere Dateien, die nur die Befehlszeile lesen kann.
-page-no-files-remedy = Verwenden Sie „verbund apply -f DATEI“, oder schreiben Sie die Manifeste selbst in das Dokument („verbund plan --render“ gibt sie aus).
+page-no-files = Das Feld „{ $field }“ nennt Dateien, die die Seite nicht hat.
+page-no-files-remedy = Laden Sie die Manifeste oder das Chart unter „Fachverfahren anlegen“ hoch, oder verwenden Sie „verbund apply -f DATEI“.
 
 page-coordinators = Koordinatoren
 page-prove = Gültigkeit meines Schlüssels verlängern

@@ -456,3 +456,7 @@ drill-stops-first = Die alte Kopie hat { $stop } zum Stoppen. Dann startet der S
 drill-starts-first = Der Standby startet. Dann hat die alte Kopie { $stop } zum Stoppen.
 move-stops-first = Die alte Kopie stoppt, bevor die neue startet.
 move-unchecked = { $order } Verbund prüft nicht, ob diese Daten dort angekommen sind: { $objects }.
+status-unreviewed-plain = { $count ->
+    [one] Ein Notfall-Change ist noch zu prüfen
+   *[other] { $count } Notfall-Changes sind noch zu prüfen
+}

@@ -40,6 +40,6 @@ page-reject-means = Er zählt dann sofort nicht mehr. Fachverfahren, die ihn bra
 page-end-exception = Ausnahme beenden
 page-end-exception-hint = Dieser Grund steht im Prüfprotokoll.
 page-end-exception-means = Die Ausnahme gilt dann sofort nicht mehr, und die Regel gilt wieder.
-page-exception-ended = Die Ausnahme endete am { $at }. Hat ein Koordinator sie beendet, zeigt das Prüfprotokoll, wer und warum.
+page-exception-ended = Ende der Ausnahme: { $at }. Hat ein Koordinator sie beendet, zeigt das Prüfprotokoll, wer und warum.
 page-decides-who = Darüber entscheiden Koordinatoren.
 kind-evidence-reviews = Prüfungen von Nachweisen

@@ -88,10 +88,10 @@ impact-findings = Findings that they know
 directive-to-do-secrets = Still to do: the excluded members know these secrets, so their owners must replace them: { $secrets }. To see which are left, run: verbund get secrets --to-rotate
 directive-to-do-findings = Still to do: the excluded members know the details of these findings, so fix them first: { $findings }.
 impact-quorum-after = { $count ->
-    [one] Afterwards only { $sites } votes. If { $sites } is lost, no changes are possible, and its workloads stay down until { $sites } is back
+    [one] Afterwards only { $sites } votes, because the number of votes stays odd. If { $sites } is lost, no changes are possible, and its workloads stay down until { $sites } is back
    *[other] Afterwards these sites vote: { $sites }
 }
-directive-everybody-reads = Once you sign, every member can read the proposal in the log, including the member to be excluded. To keep it secret until it takes effect, answer no and add --file-only: then only the file is sent.
+directive-everybody-reads = Once you sign, every member can read the proposal in the log, including the member to be excluded.
 directive-compare = To check by telephone that you both sign the same directive, compare the line HASH. It begins with { $hash }
 directive-to-do-off = Still to do: have the systems that the excluded members still run switched off, where possible.
 directive-owner-stays = The organisation { $organisation } stays a member, and its users keep their keys and roles. To exclude it too, run: verbund exclude org { $organisation } --reason TEXT
@@ -99,3 +99,33 @@ impact-owner-stays = Stays a member
 impact-owner = { $organisation }; these users of { $organisation } keep their keys and roles: { $people }
 impact-standby-there = { $clusters } (standby only)
 column-prepared = Prepared
+kind-sealing-keys = Sealing keys of coordinators
+kind-sealed-signatures = Sealed signatures
+about-sealing-key = registering your sealing key
+about-seal-directive = sealing your signature for the other coordinators
+did-register-sealing-key = registered a sealing key
+did-seal-signature = signed the sealed draft { $hash }
+sealed-for-all = The exclusion is sealed for the coordinators. Until it takes effect, other members only see that you have signed a draft.
+sealed-for-some = The exclusion is sealed for the coordinators. Until it takes effect, other members only see that you have signed a draft. These coordinators have no sealing key, and need the file to sign: { $who }.
+sealed-impossible = You must send the exclusion to the next coordinator as a file. It cannot be sealed, because these coordinators have no sealing key: { $who }.
+sealed-or-file = To leave no trace in the log, answer no and add --file-only.
+sealed-or-unsealed = To propose it in the log, where the member can read it, answer no and add --unsealed.
+sealed-lacking = These coordinators have no sealing key, so they can get exclusions only as files: { $who }.
+sealed-lacking-command = Each registers one with: verbund coordinator sealing-key
+sealed-unreadable = the exclusion { $hash } is not sealed for your key
+sealed-unreadable-remedy = Only coordinators can read it. If you are one, ask its first signer for the file, and register your key for the next time: verbund coordinator sealing-key
+sealed-waits = a sealed exclusion has { $have } of { $need } signatures
+sealed-waits-for-you = a sealed exclusion has { $have } of { $need } signatures, and waits for yours
+sealed-waits-unreadable = a sealed exclusion has { $have } of { $need } signatures; you had no sealing key, so ask a signer for the file
+sealed-void = a sealed exclusion that you signed can no longer take effect
+help-coordinator-sealing-key = Register your sealing key, so that you can read exclusions that others seal
+page-unsealed = Propose it in the log without a seal instead. The member can read it there.
+page-register-sealing-key = Register my sealing key
+column-signer = Signer
+directive-only-target = only { $site } answers, the site to be excluded, and asking it would warn it
+directive-warns-target = only { $site } answers, the site to be excluded. If it computes the consequences, it learns of the exclusion, and its answer may be false
+directive-warns-target-remedy = Run "verbund status", so that the context learns the addresses of other sites, and try again. Or use a context of another site.
+directive-ask-target = Ask { $site } all the same?
+page-ask-target = Ask { $site } all the same
+directive-own-site = Your context { $context } uses the excluded site { $site }. Give it the address and pin of another site: verbund context add { $context } --replace --address HOST:PORT --pin PIN
+sealed-only-target = cannot seal your signature: only { $site } answers, the site to be excluded, and it could name false sealing keys

@@ -25,8 +25,8 @@ page-sites-needed = Workloads would stop for lack of room if one of these sites 
 page-own-workloads = Your workloads
 page-own-clusters = Your clusters
 page-activity = Latest changes
-page-cause-site = site { $site } was lost; { $text }
-page-cause-cluster = no contact with the cluster { $cluster }; { $text }
+page-cause-site = site { $site } was lost, so its copies were placed again
+page-cause-cluster = no contact with the cluster { $cluster }, so its copies were placed again
 page-health-down = down
 page-health-unknown = unknown
 page-health-waits = waiting
@@ -134,7 +134,7 @@ page-new-text = Next you see where the workload would run, and its document. You
 page-have-document = I already have a document for Verbund
 page-new-questions = Manifests and six questions
 page-manifests = Kubernetes manifests
-page-manifests-hint = YAML or JSON, such as a Deployment and a Service. For a chart, paste the output of "helm template". Set secrets afterwards on the workload's page.
+page-manifests-hint = YAML or JSON, such as a Deployment and a Service. Set secrets afterwards on the workload's page.
 page-manifests-file = File with the manifests, instead
 page-manifests-missing = Enter at least one Kubernetes manifest, or choose a file.
 page-workload-name-hint = Lower-case letters, digits and hyphens. It is also the name of the namespace.
@@ -152,3 +152,50 @@ page-size-value = { $cores ->
 page-follow = Follow
 page-follow-stop = Stop following
 page-about-apply = Create or change any resource with a document
+page-timeline = Last move
+page-since-beginning = Since the beginning
+page-step-lost = The other sites found { $site } lost
+page-step-lease = The permission of { $cluster } to run exclusive workloads ended
+page-step-stop = The copy on { $cluster } was told to stop
+page-step-active = The copy on { $cluster } was told to start
+page-step-ready = The copy on { $cluster } was ready
+page-move-took = From the first step to the last: { $time }.
+page-ready-at-the-latest = The new copy was ready by { $at }. The page measures the exact time only while "verbund ui" runs.
+page-move-under-way = The new copy is not ready yet.
+page-have-chart = I have a Helm chart
+page-have-manifests = I have Kubernetes manifests
+page-chart = Packed chart (.tgz, from "helm package" or "helm pull")
+page-chart-other = Another packed chart, instead of the one that you uploaded
+page-chart-missing = Choose the file of a packed chart.
+page-chart-values = Values
+page-chart-values-hint = YAML, as in values.yaml. Leave it empty for the chart's defaults. Secrets that the chart creates are sealed.
+page-chart-values-form = The values must be one YAML document with names and values, such as "replicas: 2".
+directive-next-withdraw = To withdraw your signature: { $command }
+page-coordinator-confirms = { $site } is excluded, so its agent's word no longer counts. A coordinator must confirm that the copy on { $cluster } has stopped.
+page-operator-confirms = The agent of { $cluster } reports that when it is connected. If it stays away, a Plattformbetreiber of { $site } can confirm it.
+page-need-decision = Decide a failover
+page-need-decision-text = { $count ->
+    [one] One workload waits for its owner's decision
+   *[other] { $count } workloads wait for their owners' decision
+}
+page-need-confirmation = Confirm a stop
+page-need-confirmation-text = { $count ->
+    [one] One workload is down until somebody confirms that its copy on { $cluster } has stopped
+   *[other] { $count } workloads are down until somebody confirms that their copies on { $cluster } have stopped
+}
+page-need-move = Move for maintenance
+page-need-move-text = { $count ->
+    [one] One of your workloads runs on { $cluster }, which is in maintenance
+   *[other] { $count } of your workloads run on { $cluster }, which is in maintenance
+}
+page-loss-waits = { $count ->
+    [one] one workload is down until a person decides or confirms its failover
+   *[other] { $count } workloads are down until a person decides or confirms their failover
+}
+page-impact-confirm = { $count ->
+    [one] One of them starts again only after a coordinator has confirmed that its old copy has stopped.
+   *[other] { $count } of them start again only after a coordinator has confirmed that their old copies have stopped.
+}
+page-review-due = Review this emergency change
+page-step-returned = { $site } was back
+about-reject-exception = rejecting the exception { $name }

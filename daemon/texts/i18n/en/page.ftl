@@ -11,7 +11,7 @@ page-no-contact = No connection to { $site } since { $since }. This page shows t
 page-source = Reported by { $site } at { $at }
 page-no-source = No site has answered yet.
 page-asking = Waiting for a site to answer
-page-failed = That did not work
+page-failed = The action failed
 page-gone = This no longer exists.
 page-gone-remedy = Go back, and reload the page.
 page-tick = Tick the box to confirm.
@@ -58,8 +58,8 @@ page-active-there = Active workloads
 page-losses = If a site is lost
 page-loss-fine = all workloads continue
 page-loss-standby = { $count ->
-    [one] all workloads continue, one without a standby
-   *[other] all workloads continue, { $count } without a standby
+    [one] all workloads keep running; one then has no standby
+   *[other] all workloads keep running; { $count } then have no standby
 }
 page-loss-stops = { $count ->
     [one] one workload stops, because no other cluster fits
@@ -194,8 +194,8 @@ page-applied = Result
 page-change-this = Edit
 page-new-workload = Create a workload
 page-start-empty-all = Accept that workloads which this moves start with empty volumes.
-page-no-files = The field "{ $field }" names other files, which only the command line can read.
-page-no-files-remedy = Use "verbund apply -f FILE", or write the manifests into the document itself ("verbund plan --render" prints them).
+page-no-files = The field "{ $field }" names files that the page does not have.
+page-no-files-remedy = Upload the manifests or the chart under "Create a workload", or use "verbund apply -f FILE".
 
 page-coordinators = Coordinators
 page-prove = Extend the validity of my key

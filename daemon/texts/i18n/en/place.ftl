@@ -456,3 +456,7 @@ drill-stops-first = The old copy has { $stop } to stop. Then the standby starts.
 drill-starts-first = The standby starts. Then the old copy has { $stop } to stop.
 move-stops-first = The old copy stops before the new one starts.
 move-unchecked = { $order } Verbund does not check whether this data has arrived there: { $objects }.
+status-unreviewed-plain = { $count ->
+    [one] One emergency change must still be reviewed
+   *[other] { $count } emergency changes must still be reviewed
+}

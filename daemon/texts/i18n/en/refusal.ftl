@@ -383,3 +383,5 @@ refusal-of-coordinator-names = the name of coordinator { $name }
 refusal-of-replications = the replication of workload { $name }
 refusal-of-zones = zone { $name }
 refusal-of-cluster-addresses = the addresses of cluster { $name }
+refusal-of-sealing-keys = the sealing key of { $name }
+refusal-of-sealed-signatures = sealed signature { $name }

@@ -13,6 +13,7 @@ use super::{Confirm, HashPrefix, SiteDirectory};
 pub enum CoordinatorCommand {
     List,
     Prove,
+    SealingKey,
     Name {
         #[arg(value_name = "NAME")]
         name: String,

@@ -17,6 +17,8 @@ pub struct Exclude {
     pub accept_quorum_loss: bool,
     #[arg(long)]
     pub file_only: bool,
+    #[arg(long, conflicts_with = "file_only")]
+    pub unsealed: bool,
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
     #[command(flatten)]

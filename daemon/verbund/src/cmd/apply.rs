@@ -10,6 +10,7 @@ use verbund_model::view::Kind;
 use verbund_model::{Accepted, WorkloadName};
 use verbund_operations::apply::{Applied, FileDocument, How, RequestedChanges, in_files};
 use verbund_operations::document::Origin;
+use verbund_operations::moves::unfit_standbys;
 use verbund_operations::placing;
 use verbund_view::Table;
 
@@ -45,6 +46,7 @@ pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     let applied = all.iter().filter(is_applied).filter_map(|one| one.name.parse().ok()).collect();
     let exit = report(app, all)?;
     say_unplaced(&client, &applied).await;
+    unfit_standbys(&client, applied).await.iter().for_each(|text| say(text));
     Ok(exit)
 }
 

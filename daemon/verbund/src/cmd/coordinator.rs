@@ -11,12 +11,13 @@ use verbund_model::resource::{CoordinatorName, Federation};
 use verbund_model::view::Kind;
 use verbund_operations::changes::change;
 use verbund_operations::coordinators::{self, CoordinatorNames};
+use verbund_operations::directive::sealed::{self, Readers};
 use verbund_view::Paint;
 use verbund_view::coordinators::{Shown, shown, sum, table};
 
 use crate::app::App;
 use crate::cli::CoordinatorCommand;
-use crate::client::Client;
+use crate::client::{Client, say};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::t;
@@ -27,6 +28,10 @@ pub async fn run(app: &App, command: CoordinatorCommand) -> Result<Exit, Failure
         CoordinatorCommand::Prove => {
             let client = app.client()?;
             app.change(&client, change(t!("about-prove"), Command::ProveCoordinator {})).await
+        }
+        CoordinatorCommand::SealingKey => {
+            let client = app.client()?;
+            app.change(&client, sealed::register(&client).await?).await
         }
         CoordinatorCommand::Name { name, organisation, contact } => {
             let client = app.client()?;
@@ -47,14 +52,17 @@ pub async fn run(app: &App, command: CoordinatorCommand) -> Result<Exit, Failure
 async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
     let status = client.status().await?;
     let resources = client.list_stale(Kind::Federation).await?;
-    let keys = match resources.first() {
-        Some(resource) => from_resource::<Federation>(resource)?.coordinators.keys,
-        None => Vec::new(),
-    };
+    let federation = resources.first().map(from_resource::<Federation>).transpose()?;
+    let keys = federation.as_ref().map(|one| one.coordinators.keys.clone()).unwrap_or_default();
     let appointments = client.list_stale(Kind::Appointment).await?;
     let names = CoordinatorNames::read(client).await;
     let shown = Shown { appointments, ..shown(&status.coordinators, (&keys, client.known_key()), &names, status.now) };
     app.output.value(&shown, || screen(&shown, app.output.paint()))?;
+    if let Some(federation) = &federation
+        && let Some(who) = Readers::read(client, federation).await?.lacking(None)
+    {
+        say(&format!("{} {}", t!("sealed-lacking", who = who), t!("sealed-lacking-command")));
+    }
     Ok(Exit::Ok)
 }
 

@@ -11,6 +11,8 @@ use verbund_model::view::{Kind, Resource};
 use verbund_model::{EvidenceName, ExceptionName, Hash, SiteName};
 use verbund_operations::admission;
 use verbund_operations::directive::drafted;
+use verbund_operations::directive::sealed::{self, Draft};
+use verbund_operations::proposal::federation;
 use verbund_operations::status::{Waiting, Waits};
 
 use crate::app::App;
@@ -174,6 +176,9 @@ async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failur
     {
         found.push(Subject::Evidence(name));
     }
+    if let Some(hash) = hash.filter(|_| found.is_empty()) {
+        found.extend(sealed_exclusion(client, hash).await?.map(Subject::Proposal));
+    }
     match (found.pop(), found.as_slice()) {
         (Some(only), []) => Ok(only),
         (None, _) => Err(Failure::new(t!("decide-none", name = what)).remedy(t!("decide-none-remedy"))),
@@ -184,6 +189,16 @@ async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failur
                 .remedy(t!("decide-several-remedy", commands = commands)))
         }
     }
+}
+
+/// Finds a sealed exclusion by its name, or by the hash of its directive.
+async fn sealed_exclusion(client: &Client, hash: HashPrefix) -> Result<Option<HashPrefix>, Failure> {
+    if Draft::read(client).await?.iter().any(|draft| hash.fits(&draft.metadata.name)) {
+        return Ok(Some(hash));
+    }
+    let fits = |one: &&Proposal| drafted(one).is_some_and(|signed| hash.fits(&Directive::hash_of(signed).to_string()));
+    let readable = sealed::readable(client, &federation(client).await?).await;
+    Ok(readable.iter().find(fits).and_then(|one| one.hash.to_string().parse().ok()))
 }
 
 /// Returns the hash of the directive that a proposal would issue.

@@ -56,8 +56,8 @@ async fn watch(
         // Report a failure only when it begins, not in each round.
         answers.copies.iter().filter(|copy| !failed.contains(&copy.cluster)).for_each(tell_failed);
         failed = silent;
-        for copy in answers.copies {
-            for event in copy.found.unwrap_or_default() {
+        for copy in &answers.copies {
+            for event in copy.found.iter().flatten() {
                 let key = (copy.cluster.clone(), event.object.clone(), event.reason.clone(), event.message.clone());
                 let now = (event.time, event.count);
                 if seen.insert(key, now) == Some(now) {
@@ -66,7 +66,7 @@ async fn watch(
                 let item = json!({ "cluster": copy.cluster, "site": copy.site, "event": event });
                 app.output.item(&item, || {
                     let mut table = Table::plain();
-                    table.row(row(&copy.cluster, &event));
+                    table.row(row(copy, event));
                     table.painted(app.output.paint())
                 })?;
             }

@@ -2,12 +2,14 @@
 //! approve.
 
 use verbund_client::from_resource;
+use verbund_model::Accepted;
 use verbund_model::resource::{Federation, Proposal};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Accepted, Command};
 use verbund_operations::changes::change;
 use verbund_operations::coordinators::CoordinatorNames;
 use verbund_operations::directive;
+use verbund_operations::directive::proposed::withdrawal;
+use verbund_operations::directive::sealed::Draft;
 use verbund_operations::proposal::{act, agreement, awaits_taker, federation, heard, still_waiting};
 use verbund_operations::resource::by_prefix;
 use verbund_view::proposals::{details, facts};
@@ -50,7 +52,7 @@ pub async fn run(app: &App, command: ProposalCommand) -> Result<Exit, Failure> {
             };
             app.confirm(&question, confirm.yes)?;
             let about = t!("about-withdraw-approval", hash = proposal.hash.short());
-            app.change(&client, change(about, Command::WithdrawApproval { proposal: proposal.hash })).await
+            app.change(&client, change(about, withdrawal(&client, proposal.hash).await?)).await
         }
         ProposalCommand::SetCoordinators { keys, threshold, confirm } => {
             super::coordinator::next::propose(app, &client, keys, threshold, &confirm).await
@@ -96,9 +98,16 @@ pub async fn check_withdrawable(client: &Client, hash: &HashPrefix) -> Result<()
     Err(Failure::new(t!("reject-not-approved", hash = proposal.hash.short())).remedy(t!("reject-not-approved-remedy")))
 }
 
-/// Finds the proposal whose hash has this prefix.
+/// Finds the proposal whose hash has this prefix, or opens the sealed exclusion with such a name.
 async fn find(client: &Client, hash: &HashPrefix) -> Result<(Resource, Proposal), Failure> {
-    let resource = by_prefix(client, Kind::Proposal, hash).await?;
+    let drafts = Draft::read(client).await?;
+    let resource = match drafts.iter().find(|draft| hash.fits(&draft.metadata.name)) {
+        // A coordinator can claim any name for a draft, so it must not hide a proposal.
+        Some(draft) if !client.list_stale(Kind::Proposal).await?.iter().any(|one| hash.fits(&one.metadata.name)) => {
+            draft.open(client, &federation(client).await?).await?
+        }
+        _ => by_prefix(client, Kind::Proposal, hash).await?,
+    };
     let proposal = from_resource(&resource)?;
     Ok((resource, proposal))
 }

@@ -126,6 +126,13 @@ fn federation_works_with_all_keys_in_a_token() {
     let (other, third) = (vault.key("user", "bert"), vault.key("user", "carl"));
     vault.run(&[&create("akdb")[..], &[&other, "--role", "plattformbetreiber"]].concat()).expect(0);
 
+    // The token generates the coordinator's sealing key once.
+    for _ in 0..2 {
+        vault.run(&["coordinator", "sealing-key"]).expect(0);
+    }
+    let said = vault.run(&["keys", "list", "--custody", &uri]).expect(0);
+    assert_eq!(said.out.lines().filter(|line| line.contains("verbund-sealing-")).count(), 1, "{}", said.out);
+
     // The coordinator's key in the token also signs directives.
     let (file, reason) = (cli.text("exclusion.json"), "its keys were copied");
     vault.run(&["org", "exclude", "akdb", "--reason", reason, "--out", &file, "--yes"]).expect(0);

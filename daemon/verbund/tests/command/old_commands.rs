@@ -248,6 +248,8 @@ fn part(old: &Transcript) {
     );
     old.tell("anna", "site update nord --land DE-HH");
     old.tell("bert", "site leave sued --no-wait --yes");
+    // Without sealing keys, an exclusion stays out of the log, as in the first release. The recording binary needs none.
+    old.run("bob", "", "coordinator sealing-key");
     old.tell("alice", "org exclude akdb --reason keys --out akdb.json --yes");
     old.tell("bob", "directive sign akdb.json --yes");
     old.read("bob", "directive show akdb.json");

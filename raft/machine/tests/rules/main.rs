@@ -36,6 +36,7 @@ mod refusals;
 mod reviews;
 mod rotation;
 mod runs;
+mod sealing;
 mod secrets;
 mod sessions;
 mod snapshots;

@@ -81,6 +81,8 @@ fn of_everything() -> Country {
     country.f.act(&first, crate::tasks::apply(&crate::tasks::task(&country, Some("kost"))));
     country.f.act(&first, crate::suspensions::apply(&crate::suspensions::suspension("alarm", &[], &["site-b"], None)));
     country.f.act(&first, crate::reasons::named(first.id, "Leitstelle"));
+    country.f.act(&first, crate::sealing::register(&first, second.key.clone()));
+    country.f.act(&first, crate::sealing::apply(crate::sealing::signature(&country, &first, 1)));
     crate::appointments::appoint_one(&mut country.f);
     country
 }

@@ -208,6 +208,9 @@ sentences! {
     notice_runs() "the notice of this appointment is not over, or too few want it";
     nobody_may_suspend(need, member) "fewer than {need} coordinators live: until there are new ones, nobody suspends {member}";
     own_name_only() "a coordinator's name is said by whoever has the key";
+    own_sealing_only() "coordinators can only write and delete their own sealing keys and signatures";
+    sealed_draft_void() "another directive has this number, or the coordinators have changed; draft the exclusion again";
+    sealed_signatures_of_coordinator() "the coordinator's number of sealed signatures";
     proposal_void(made, current) "the proposal is void: it was made under coordinator set {made}, and {current} is in force";
     directives_are_signed() "the proposal is a directive: it is signed, not approved";
     only_directives_are_signed() "the proposal is no directive: it is approved, not signed";

@@ -12,6 +12,8 @@ use verbund_model::resource::Mode;
 
 /// Widths of a screen and of a telephone, in pixels. A screen of 1,280 pixels at 400 % zoom is as narrow.
 const WIDTHS: [u32; 2] = [1280, 320];
+const MANUAL_WIDTHS: [u32; 2] = [1440, 390];
+const MAIN_PAGES: [&str; 5] = ["/", "/workloads", "/sites", "/todo", "/administration"];
 /// How long a page may take until it no longer changes.
 const SETTLE: Duration = Duration::from_millis(500);
 
@@ -65,6 +67,9 @@ struct Arguments {
     /// Only pages whose name contains this text.
     #[arg(long, value_name = "TEXT", default_value = "")]
     only: String,
+    /// Only the screenshots of the manual: the first screen of the five main pages.
+    #[arg(long, conflicts_with = "only")]
+    manual: bool,
 }
 
 /// Takes screenshots for one user after another.
@@ -96,7 +101,7 @@ impl Camera {
                     tokio::time::sleep(SETTLE).await;
                     let theme = if dark { "dark" } else { "light" };
                     let name = format!("{name}-{language}-{theme}-{width}.png");
-                    std::fs::write(self.out.join(&name), self.browser.picture().await?)?;
+                    std::fs::write(self.out.join(&name), self.browser.picture(true).await?)?;
                     if let Some(axe) = &self.axe {
                         self.found += check(&self.browser, axe, &name).await?;
                     }
@@ -106,19 +111,38 @@ impl Camera {
         self.pages += pages.len();
         Ok(())
     }
+
+    /// Takes the screenshots of the manual.
+    async fn take_for_manual(&self) -> Result<()> {
+        for language in ["de", "en"] {
+            self.browser.go("/").await?;
+            self.browser.click(&format!("[name=language][value={language}]")).await?;
+            for (width, page) in MANUAL_WIDTHS.into_iter().flat_map(|width| MAIN_PAGES.map(|page| (width, page))) {
+                self.browser.appear(width, false).await?;
+                self.browser.go(page).await?;
+                tokio::time::sleep(SETTLE).await;
+                let name = format!("{}-{language}-{width}.png", named(page));
+                std::fs::write(self.out.join(name), self.browser.picture(false).await?)?;
+            }
+        }
+        Ok(())
+    }
 }
 
 #[tokio::main]
 async fn main() -> Result<()> {
-    let Arguments { out, axe, only } = Arguments::parse();
+    let Arguments { out, axe, only, manual } = Arguments::parse();
     std::fs::create_dir_all(&out)?;
     let axe = axe.map(|file| std::fs::read_to_string(&file).context(file.display().to_string())).transpose()?;
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await?;
     federation.simulate_clusters().await?;
     let operator = Operator::new(&federation, "ops", 0).await?;
-    let workload = Workload::new("melderegister", Mode::Parallel { copies: 1 })?;
-    operator.apply(&federation, 0, &[workload]).await?;
+    let names = ["bauantrag", "kfz-zulassung", "melderegister", "wohngeld"];
+    let workloads = names.into_iter().map(|name| Workload::new(name, Mode::Parallel { copies: 1 }));
+    let mut workloads = workloads.collect::<Result<Vec<_>>>()?;
+    workloads.iter_mut().for_each(|one| one.spec.requirements.amounts.cpu_millis = 8_000);
+    operator.settle_at(&federation, 2, &workloads).await?;
     furnish(&federation)?;
     // Administrators see buttons that other users do not have.
     let ui = Ui::start(&federation.cli, "s1").await?;
@@ -126,17 +150,25 @@ async fn main() -> Result<()> {
     let cluster = federation.sites[0].clusters.first().map(|cluster| cluster.name.clone()).unwrap_or_default();
     browser.go("/workloads/melderegister").await?;
     browser.until("#runs", "ready").await?;
+    // An outage leaves a timeline, and changes to review.
+    federation.lose(2)?;
+    browser.until("#timeline", "From the first step to the last").await?;
+    federation.bring_back(2).await?;
+    browser.until_gone("#frame-messages .alert").await?;
     let pages = [
         "/",
         "/workloads",
         "/new",
+        "/new?from=chart",
         "/todo",
         "/search?q=melde",
         "/administration",
         "/workloads/melderegister",
         "/workloads/melderegister/move?how=failover",
         "/workloads/melderegister/move?how=drill",
+        "/workloads/melderegister/move?how=relocate",
         "/workloads/melderegister/drill",
+        "/workloads/melderegister/secrets",
         "/workloads/melderegister/output",
         "/coordinators",
         "/sites",
@@ -164,6 +196,9 @@ async fn main() -> Result<()> {
         "/nothing",
     ];
     let mut camera = Camera { browser, out, axe, only, pages: 0, found: 0 };
+    if manual {
+        return camera.take_for_manual().await;
+    }
     camera.take(&Ui::start(&federation.cli, "s1").await?, "", &pages).await?;
     exclusion(&federation, &mut camera).await?;
     let Camera { out, pages, found, .. } = camera;
@@ -176,6 +211,7 @@ async fn main() -> Result<()> {
 async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
     let first = Ui::start(&federation.cli, "coordinator-1").await?;
     let second = Ui::start(&federation.cli, "coordinator-2").await?;
+    federation.register_sealing_keys()?;
     let proposed = || {
         let (said, _) = federation.draw_up(2, &[])?;
         let proposal = serde_json::from_str::<Value>(&said.out)?["proposal"].clone();

@@ -12,6 +12,8 @@ use verbund_model::resource::{Der, Federation, SignedDirective};
 use verbund_model::view::Kind;
 use verbund_operations::coordinators::CoordinatorNames;
 use verbund_operations::directive::outlook::check_impact;
+use verbund_operations::directive::proposed::Audience;
+use verbund_operations::directive::sealed::Readers;
 use verbund_operations::directive::{self, proposed};
 use verbund_operations::exclusion::Unchanged;
 use verbund_texts::groups;
@@ -36,18 +38,17 @@ pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name:
     if !federation.coordinators.keys.iter().any(|key| key_id(key) == author.id()) {
         return Err(Failure::new(t!("directive-no-coordinator")).remedy(t!("directive-no-coordinator-remedy")));
     }
-    let Drawn { directive, impact } = drawn(&client, &wanted).await?;
+    let Drawn { directive, impact } = drawn(app, &client, &wanted, options.confirm.yes).await?;
     let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
     say(&directives::directive(&directive, &signed, &CoordinatorNames::default()));
     say(&directives::impact(&impact, &Unchanged::read(&*client, &impact).await));
     check_impact(&impact, options.accept_quorum_loss)?;
-    let is_proposed = federation.coordinators.threshold > 1 && !options.file_only;
-    if is_proposed {
-        if let Some(proposal) = proposed::same(&client, &federation, &directive).await {
-            let command = format!("verbund approve {}", proposal.short());
-            say(&format!("{}: {}", t!("warning-prefix"), t!("directive-waits-already", command = command)));
-        }
-        say(&t!("directive-everybody-reads"));
+    let audience = audience(&client, &federation, &options).await?;
+    if audience.is_some()
+        && let Some(proposal) = proposed::same(&client, &federation, &directive).await.first()
+    {
+        let command = format!("verbund approve {}", proposal.hash.short());
+        say(&format!("{}: {}", t!("warning-prefix"), t!("directive-waits-already", command = command)));
     }
     app.confirm(&t!("directive-question", what = directive::act(&directive.order)), options.confirm.yes)?;
     sign_directive(author, &mut signed)?;
@@ -60,8 +61,8 @@ pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name:
     verbund_config::files::create(&out, &to_file(&signed))?;
     let (path, need) = (out.display().to_string(), federation.coordinators.threshold);
     let have = signed.signatures.len();
-    let proposal = if is_proposed {
-        let proposed = proposed::propose(&client, &signed).await;
+    let proposal = if let Some(audience) = audience {
+        let proposed = proposed::propose(&client, &federation, &signed, audience).await;
         proposed.map_err(|reason| say(&t!("directive-not-proposed", reason = reason))).ok()
     } else {
         None
@@ -75,6 +76,7 @@ pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name:
             let approve = format!("verbund approve {}", proposal.short());
             let file = format!("verbund approve {path}");
             say(&t!("directive-next-approve", have = have, need = need, command = approve, file = file));
+            say(&t!("directive-next-withdraw", command = format!("verbund reject {}", proposal.short())));
             say(&t!("directive-compare", hash = beginning(&Directive::hash_of(&signed))));
             Exit::Waiting
         }
@@ -83,16 +85,33 @@ pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name:
     Ok(exit)
 }
 
+/// Returns who will read the exclusion in the log, and tells the user. Returns `None` if it stays out of the log.
+async fn audience(client: &Client, federation: &Federation, options: &Exclude) -> Result<Option<Audience>, Failure> {
+    if federation.coordinators.threshold == 1 || options.file_only {
+        return Ok(None);
+    }
+    if options.unsealed {
+        say(&t!("directive-everybody-reads"));
+        return Ok(Some(Audience::Everybody));
+    }
+    let (readers, signer) = (Readers::read(client, federation).await?, client.author().await?.id());
+    say(&readers.explain(signer));
+    let is_sealed = readers.suffice_for(&signer);
+    say(&if is_sealed { t!("sealed-or-file") } else { t!("sealed-or-unsealed") });
+    Ok(is_sealed.then_some(Audience::Coordinators))
+}
+
 /// Returns the beginning of a hash, which two people can compare by telephone.
 fn beginning(hash: &Hash) -> String {
     groups(&hash.to_string()).chars().take(19).collect()
 }
 
-/// Returns the directive and its impact. Prints a warning if only the site to be excluded has answered.
-async fn drawn(client: &Client, wanted: &WantedExclusion) -> Result<Drawn<Impact>, Failure> {
-    let (drawn, asked) = client.draw_up_elsewhere(wanted).await?;
-    if let Some(site) = asked {
-        say(&format!("{}: {}", t!("warning-prefix"), t!("directive-asked-itself", site = site.to_string())));
+/// Returns the directive and its impact. If only the site to be excluded answers, asks the user before it asks that site.
+async fn drawn(app: &App, client: &Client, wanted: &WantedExclusion, yes: bool) -> Result<Drawn<Impact>, Failure> {
+    if let Some(site) = client.turn_from(wanted).await? {
+        say(&format!("{}: {}", t!("warning-prefix"), t!("directive-warns-target", site = site.as_str())));
+        say(&t!("directive-warns-target-remedy"));
+        app.confirm(&t!("directive-ask-target", site = site.as_str()), yes)?;
     }
-    Ok(drawn)
+    client.draw_up(wanted).await
 }

@@ -78,6 +78,11 @@ pub async fn everywhere(
         };
         directives::still_to_do(impact, &unchanged).iter().for_each(|line| say(line));
         super::report::advise(directive.number);
+        if let Some(pinned) = endpoints.iter().find(|endpoint| endpoint.site.is_none())
+            && let Some(site) = pinned.answered().await.filter(|site| excluded.contains(site))
+        {
+            say(&t!("directive-own-site", context = app.context()?.0, site = site.as_str()));
+        }
     } else {
         say(&t!("recover-still-to-do"));
     }
