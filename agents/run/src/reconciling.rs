@@ -25,8 +25,8 @@ use crate::reporting::Outbox;
 use crate::state::{ReconcileTarget, Shared};
 
 const MAX_OBSERVATIONS: usize = 4;
-/// How long closing a namespace may take before its pods are stopped in any case. Pods that start in the meantime are stopped at
-/// this interval.
+/// How long the agent waits for a namespace to close before it stops the pods anyway. Until the namespace is closed, it stops
+/// new pods at this interval.
 const HEAD_START: Duration = Duration::from_secs(1);
 
 /// Checks workloads and carries out the decisions of the agent's core.

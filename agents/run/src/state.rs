@@ -124,7 +124,7 @@ impl Shared {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Sets the number of the registered start. From now on the agent can ask for a lease.
+    /// Stores the incarnation that the log gave this run of the agent. From now on the agent can ask for a lease.
     pub(crate) fn registered(&self, incarnation: Incarnation) {
         let now = self.clock.tick();
         self.inner().holder = Some(Holder::start(self.config.cluster.clone(), incarnation, now));
@@ -150,7 +150,7 @@ impl Shared {
         }
         // A workload that comes back later, even under the same name, has a higher epoch.
         inner.floors.retain(|name, _| update.desired.workloads.contains_key(name));
-        // The objects that a copy leaves here are kept again at its next move, unless the owner repeats the request.
+        // Forget a request to clear up once the copy is back, so that its next move leaves its objects in place.
         inner.cleared.retain(|name| update.desired.workloads.get(name).is_some_and(|copy| is_gone(copy)));
         let has_database =
             |name: &WorkloadName| update.desired.workloads.get(name).is_some_and(|copy| copy.database.is_some());

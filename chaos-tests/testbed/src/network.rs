@@ -12,7 +12,7 @@ use anyhow::{Context as _, Result};
 use crate::command::{run, run_with};
 use crate::state::State;
 
-/// Maximum number of spaces, limited by the address ranges.
+/// Maximum number of network namespaces in a testbed, limited by its address ranges.
 pub(crate) const SPACES: u8 = 90;
 
 /// Returns the name of a testbed's bridge, which is also the prefix of all its names.

@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn impact_and_remaining_tasks_are_listed() {
+    fn exclusion_lists_its_impact_and_remaining_tasks() {
         let all = json!([
             moved("a", "parallel", true),
             moved("b", "data", true),

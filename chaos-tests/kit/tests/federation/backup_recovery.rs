@@ -122,6 +122,6 @@ async fn longest_backup_founds_the_next_generation() {
         Ok(())
     };
     until_async("the new node having caught up", TIMEOUT, caught_up).await.unwrap();
-    // Its own backup starts with the genesis document, so it has all records.
+    // The backup of the first site starts with the genesis document, so it has all records.
     backup(&federation, 0, "own", applied(&federation, 0)).await;
 }

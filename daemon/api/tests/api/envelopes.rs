@@ -30,7 +30,7 @@ fn submitted(answer: &Answer) -> Submitted {
 }
 
 #[tokio::test]
-async fn json_and_binary_envelopes_need_no_certificate() {
+async fn signed_changes_are_accepted_without_a_client_certificate() {
     let client = Client::new();
     let answer = json(&client, &client.user.entry(1, "dns", None), &[]).await;
     let changed = |version| Outcome::Accepted(Accepted::Changed { version });

@@ -674,7 +674,7 @@ fn outcomes_and_results_match_their_schemas() {
 
 /// Covers fields that a new federation does not have, or has only in some states.
 #[test]
-fn rare_resources_match_their_schemas() {
+fn resources_that_new_federations_lack_match_their_schemas() {
     fn held<T>(value: T) -> std::sync::Arc<Versioned<T>> {
         std::sync::Arc::new(Versioned { version: 1, created: 0, changed: 1, value })
     }

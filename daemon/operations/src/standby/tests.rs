@@ -71,7 +71,7 @@ fn current_standby_is_ready() {
 }
 
 #[test]
-fn detached_standby_loses_rows_since_its_time() {
+fn detached_standby_is_reported_with_the_time_of_detaching() {
     let mut scene = Scene::new(&[]);
     scene.replicate(replication("detached", Some(NOW - 5_000)));
     assert!(scene.worst(Subject::Data).1.contains(&local(NOW - 5_000)));

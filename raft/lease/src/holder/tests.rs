@@ -118,7 +118,7 @@ fn new_holder_needs_a_linearizable_read() {
 }
 
 #[test]
-fn new_generation_needs_the_state_that_opened_it() {
+fn new_lease_generation_is_refused_from_an_older_state() {
     let mut holder = holder();
     let renewal = holder.renew(1_005).unwrap();
     for voter in [1, 2] {

@@ -67,7 +67,7 @@ fn only_its_signer_writes_a_sealed_signature() {
 }
 
 #[test]
-fn full_quota_is_free_again_after_a_directive() {
+fn recorded_directive_frees_the_quota_of_sealed_signatures() {
     let (mut country, first, second) = country();
     for name in 0..u8::try_from(MAX_SEALED_SIGNATURES).unwrap() {
         country.f.act(&first, apply(signature(&country, &first, name)));

@@ -1,4 +1,4 @@
-//! The results of comparing heads.
+//! The results of comparing the nodes' signed log heads.
 
 use std::collections::{BTreeMap, BTreeSet};
 

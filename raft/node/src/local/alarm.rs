@@ -120,7 +120,7 @@ pub enum Alarm {
         node = .one.node, index = .one.head.index
     )]
     Equivocation { one: Box<SignedHead>, other: Box<SignedHead> },
-    /// A node sent a head that the node named in it did not sign.
+    /// `from` sent a log head in the name of `node`, with an invalid signature.
     #[error("node {from} sent a head of node {node} with an invalid signature; examine node {from}")]
     ForgedHead {
         /// The node that sent it.

@@ -17,7 +17,7 @@ pub fn entry_exists(state: &State, name: &str) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn write_at_one_node_is_readable_at_all() {
+async fn write_at_one_node_is_readable_at_every_node() {
     let cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;
     let followers: Vec<usize> = (0..3).filter(|i| *i != leader).collect();

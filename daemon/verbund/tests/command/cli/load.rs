@@ -14,7 +14,7 @@ pub struct Load {
 }
 
 impl Load {
-    /// Starts a thread for each context. It changes the given site.
+    /// Starts one thread for each pair of context and site. Each thread changes its site repeatedly.
     pub fn start(cli: &Arc<UserCli>, sites: &[(&'static str, &'static str)]) -> Self {
         let (stop, written) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
         let failed = Arc::new(Mutex::new(Vec::new()));

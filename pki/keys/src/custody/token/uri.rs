@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn moved_key_keeps_its_label() {
+    fn key_moved_to_another_token_keeps_its_label() {
         let key: TokenUri = "pkcs11:token=a;serial=1;object=k?module-path=/m.so&pin-source=env:A".parse().unwrap();
         let place: TokenUri = "pkcs11:token=b?pin-source=credential:pin".parse().unwrap();
         let moved = key.moved_to(&place).to_string();

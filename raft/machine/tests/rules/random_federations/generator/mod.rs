@@ -300,7 +300,7 @@ impl Generator {
         usable.map(|one| key_id(&one.key)).collect()
     }
 
-    /// Returns a request for an invitation, with certificates of a new PKI.
+    /// Returns a request for admission that uses `invitation`, with certificates of a new PKI.
     fn request(&mut self, state: &State, invitation: &KeyId) -> (AdmissionRequest, Signer, Signer) {
         let root = self.new384();
         let issuing = self.new384();
