@@ -101,16 +101,16 @@ async fn lost_daemon(federation: &mut Federation, page: &Browser) -> Result<()> 
     page.until(MESSAGES, "No connection to s2 since").await?;
     page.until_gone("main .good").await?;
     // The reason is in the language of the page, too.
-    let language = |code: &str| format!("fetch('/language', {{ method: 'POST', body: 'language={code}' }})");
-    page.run(&language("de")).await?;
     page.go("/").await?;
+    page.click(".languages [value=de]").await?;
     page.until(MESSAGES, "Keine Verbindung zu s2 seit").await?;
     let german = page.text("body").await?;
-    let english =
-        german.split_whitespace().find(|word| ["the", "is", "are", "not", "no", "of", "reading"].contains(word));
+    // Agents report in English why a copy is not ready.
+    let mut words = german.lines().filter(|line| !line.contains("apps/v1/")).flat_map(str::split_whitespace);
+    let english = words.find(|word| ["the", "is", "are", "not", "no", "of", "reading"].contains(word));
     ensure!(english.is_none(), "{english:?} in {german}");
-    page.run(&language("en")).await?;
-    page.go("/").await?;
+    page.click(".languages [value=en]").await?;
+    page.until(MESSAGES, "No connection to s2 since").await?;
     federation.sites[1].thaw()?;
     page.until("#frame-source:not(.stale)", "Reported by").await.map(drop)
 }
