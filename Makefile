@@ -5,7 +5,7 @@ ifeq ($(shell uname -m),aarch64)
 export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
-.PHONY: help prerequisites build release dist demo test check soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-files test-fencing test-restarts test-update test-charts test-clients test-tools screenshots
+.PHONY: help prerequisites build release dist demo test check soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-files test-fencing test-restarts test-update test-charts test-clients test-portal test-tools screenshots
 
 help:
 	@echo "make demo           run three sites on this machine, until Ctrl-C"
@@ -15,8 +15,8 @@ help:
 	@echo "make bench          measure the planner, and compare with etcd; prints tables and the path of a JSON list"
 	@echo "make bench-failover measure the time from the loss of a site until its workloads run and answer elsewhere"
 	@echo "make bench-exclusion measure how fast all sites close their connections to an excluded member"
-	@echo "make bench-page     measure each page of verbund ui with 1,000 workloads on 100 clusters"
-	@echo "make bench-state    measure a daemon with a state of MIB=1024: memory, write latency, restarts"
+	@echo "make bench-page     measure each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders"
+	@echo "make bench-state    measure a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts"
 	@echo "make build          build the binary for the demo, at $(CARGO_TARGET_DIR)/debug/verbund"
 	@echo "make dist           build the release binary, at $(CARGO_TARGET_DIR)/dist/verbund; takes longer"
 	@echo "make install        install the release binary in \$$PREFIX/bin (default /usr/local), with sudo if necessary"
@@ -34,6 +34,7 @@ help:
 	@echo "make test-update    update a federation of the first release site by site, with RATE=200 writes per second"
 	@echo "make screenshots    save screenshots of verbund ui to OUT=DIR; AXE=axe.min.js checks accessibility; ONLY=TEXT selects pages by name; MANUAL=1 takes those of the manual"
 	@echo "make test-clients   test API clients generated for Python, Java, Go and TypeScript (needs all four)"
+	@echo "make test-portal    test the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus selects"
 	@echo "make test-tools     test Verbund behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server"
 	@echo "make test-charts    test that Nextcloud and Zammad run from their official charts, and move with their volumes (root)"
 	@echo "make test-packages  test the package, the image, cargo install and the agent's chart outside this tree (root)"
@@ -82,6 +83,11 @@ helm:
 test-clients: build
 	@VERBUND=$(CARGO_TARGET_DIR)/debug/verbund chaos-tests/clients/run
 
+# PARTS: client, focus, events, transfer, schemathesis; without it all of them.
+test-portal: build
+	@.ci/prerequisites portal
+	@VERBUND=$(CARGO_TARGET_DIR)/debug/verbund chaos-tests/portal/run $(PARTS)
+
 # PARTS: linters, scanners, proxies; without it all of them. And spire, whose server takes some 20 minutes to build, once.
 test-tools: prerequisites
 	@.ci/prerequisites tools
@@ -97,6 +103,7 @@ testbed-down:
 	@$(CARGO_TARGET_DIR)/debug/verbund-testbed down --all
 
 demo-kubernetes: prerequisites kubernetes postgres
+	@.ci/prerequisites psql
 	$(together) --bin verbund --bin verbund-demo-kubernetes --bin verbund-testbed
 	$(CARGO_TARGET_DIR)/debug/verbund-demo-kubernetes
 

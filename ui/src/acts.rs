@@ -16,7 +16,7 @@ use crate::WebUi;
 use crate::html::Tone;
 use crate::pages::{
     Done, clusters, coordinators, decisions, documents, drain, drills, exclusion, hand_over, logs, moves, new_workload,
-    people, proofs, record, secrets, signing, tasks, todo,
+    order_form, orders, people, proofs, record, secrets, signing, statements, tasks, todo,
 };
 use crate::parts::{exceptions, reviews, suspensions};
 use crate::server::input::Input;
@@ -155,6 +155,13 @@ pub async fn act(ui: &WebUi, path: &str, form: &Input) -> Result<Done, Failure> 
         ["record", "sheet"] => {
             Ok(Done::File { name: "verbund-audit.csv".to_owned(), content: record::sheet(ui, form).await? })
         }
+        ["order-key"] => orders::set_up_key(ui).await.map(|()| Done::Redirect(local_path(form.get("back")))),
+        ["orders"] => order_form::submit(ui, form).await.map(Done::Redirect),
+        ["orders", name, step] => {
+            orders::act(ui, &name.parse()?, step, form).await?.ok_or_else(gone)?;
+            Ok(Done::Redirect(format!("/orders/{name}")))
+        }
+        ["statements"] => statements::file(ui, form).await,
         ["tasks"] => tasks::add(ui, form).await.map(Done::Redirect),
         ["tasks", name, "done"] => tasks::done(ui, name, form).await?.map(Done::Redirect).ok_or_else(gone),
         ["exclusion", step] => exclude(ui, step, form).await,

@@ -16,8 +16,6 @@ mod server;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::future::poll_fn;
-use std::pin::pin;
 use std::rc::{Rc, Weak};
 
 use hyper::Request;
@@ -34,7 +32,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
 use verbund_model::KeyId;
 use verbund_operations::audit::RecordCache;
-use verbund_texts::{Lang, t};
+use verbund_texts::{Lang, in_language, t};
 
 use crate::html::Page;
 use crate::server::answer::{self, Answer};
@@ -179,12 +177,6 @@ fn browse(address: &str) {
             .stderr(silent())
             .spawn();
     }
-}
-
-/// Sets the language for each poll, because several requests are handled at the same time.
-async fn in_language<T>(lang: impl Fn() -> Lang, work: impl Future<Output = T>) -> T {
-    let mut work = pin!(work);
-    poll_fn(|context| verbund_texts::within(lang(), || work.as_mut().poll(context))).await
 }
 
 impl WebUi {

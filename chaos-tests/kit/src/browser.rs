@@ -66,6 +66,11 @@ impl Ui {
 
     /// Returns the end of its log.
     #[must_use]
+    pub fn pid(&self) -> u32 {
+        self.process.id().pid
+    }
+
+    #[must_use]
     pub fn log(&self) -> String {
         self.process.log_tail()
     }

@@ -23,6 +23,7 @@ pub mod der;
 pub mod federation;
 pub mod helm;
 pub mod joiner;
+pub mod market;
 pub mod metrics;
 pub mod operator;
 pub mod peer;

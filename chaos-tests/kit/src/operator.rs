@@ -17,7 +17,7 @@ use crate::placements::{All, Placed, Placements};
 
 /// How long it may take until workloads are settled where they are wanted.
 const SETTLE: Duration = Duration::from_secs(120);
-/// Number of workloads per signature.
+/// Number of commands per signature.
 const BATCH: usize = 64;
 
 /// A workload of the first organisation.
@@ -96,7 +96,11 @@ pub struct Operator {
 impl Operator {
     /// Creates the user, and opens a session through the site at `site`.
     pub async fn new(federation: &Federation, user: &str, site: usize) -> Result<Self> {
-        let author = federation.new_operator(user)?;
+        Self::of(federation, federation.new_operator(user)?, site).await
+    }
+
+    /// Opens a session for a user with any role.
+    pub async fn of(federation: &Federation, author: Author, site: usize) -> Result<Self> {
         let operator = Self { author, session: Session::opened(1, 0) };
         let open = operator.author.statement((1, 0), None, Command::OpenSession {});
         let stream = operator.stream(federation, site).await?;
@@ -108,21 +112,25 @@ impl Operator {
         EnvelopeStream::open(&mut federation.connect(site, &self.author).await?).await
     }
 
-    /// Applies workloads through a site, many with one signature. Fails if one is refused.
+    /// Applies workloads through a site. Fails if one is refused.
     pub async fn apply(&self, federation: &Federation, site: usize, workloads: &[Workload]) -> Result<()> {
+        let owner = OrgName::new("o1")?;
+        let command = |Workload { name, spec }: Workload| {
+            let (organisation, customer, expect, emergency) = (owner.clone(), None, None, None);
+            Command::ApplyWorkload { name, organisation, customer, spec, expect, emergency }
+        };
+        self.submit(federation, site, workloads.iter().cloned().map(command).collect()).await
+    }
+
+    /// Submits commands through a site, many with one signature. Fails if one is refused.
+    pub async fn submit(&self, federation: &Federation, site: usize, commands: Vec<Command>) -> Result<()> {
         let stream = self.stream(federation, site).await?;
-        for batch in workloads.chunks(BATCH) {
-            let mut statements = Vec::with_capacity(batch.len());
-            for Workload { name, spec } in batch {
-                let (name, organisation, spec) = (name.clone(), OrgName::new("o1")?, spec.clone());
-                let (customer, expect, emergency) = (None, None, None);
-                let command = Command::ApplyWorkload { name, organisation, customer, spec, expect, emergency };
-                statements.push(self.author.statement(self.session.take(), None, command));
-            }
-            let envelopes = self.author.sign_batch(&statements)?;
+        for batch in commands.chunks(BATCH) {
+            let statement = |command: &Command| self.author.statement(self.session.take(), None, command.clone());
+            let envelopes = self.author.sign_batch(&batch.iter().map(statement).collect::<Vec<_>>())?;
             let sent = envelopes.iter().map(|envelope| stream.send(envelope)).collect::<Result<Vec<_>, _>>()?;
-            for (pending, workload) in sent.into_iter().zip(batch) {
-                accepted(pending.answer().await?).with_context(|| format!("applying {}", workload.name))?;
+            for (pending, command) in sent.into_iter().zip(batch) {
+                accepted(pending.answer().await?).with_context(|| format!("{:.120}", format!("{command:?}")))?;
             }
         }
         Ok(())

@@ -6,6 +6,7 @@ mod client;
 mod database;
 mod faults;
 mod history;
+mod ordering;
 mod refusals;
 mod report;
 mod resolver;

@@ -29,8 +29,14 @@ pub fn openapi() -> &'static str {
 }
 
 fn document() -> Value {
-    let mut description = Description::new();
+    let mut description = Description::default();
     crate::routes::describe(&mut description);
+    finish(description, &STREAMED)
+}
+
+/// Returns the OpenAPI document of a description. It contains the schemas that routes use, and those in `kept`.
+#[must_use]
+pub fn finish(description: Description, kept: &[&str]) -> Value {
     let Description { asked, answered, schemas, paths, responses } = description;
     // A type that occurs in requests and in answers gets the schema for requests. What a request may omit is then
     // optional in answers, too.
@@ -44,7 +50,8 @@ fn document() -> Value {
         plain.add(name, whole(schema, &all));
     }
     // Resources omit some fields of their values. Drop the schemas that only those fields use.
-    let used = plain.used(&json!([paths, responses, STREAMED.map(schema)]));
+    let kept: Vec<Value> = kept.iter().map(|name| schema(name)).collect();
+    let used = plain.used(&json!([paths, responses, kept]));
     plain.schemas.retain(|name, _| used.contains(name));
     json!({
         "openapi": "3.1.0",
@@ -95,8 +102,8 @@ pub struct Description {
     responses: BTreeMap<String, Value>,
 }
 
-impl Description {
-    fn new() -> Self {
+impl Default for Description {
+    fn default() -> Self {
         let settings = SchemaSettings::draft2020_12().with(|settings| {
             settings.definitions_path = "/components/schemas".into();
             settings.meta_schema = None;
@@ -109,7 +116,9 @@ impl Description {
             responses: BTreeMap::new(),
         }
     }
+}
 
+impl Description {
     /// Returns the schema of a type in answers.
     pub fn answer<T: JsonSchema>(&mut self) -> Value {
         self.answered.subschema_for::<T>().into()
@@ -121,6 +130,10 @@ impl Description {
 
     pub fn post(&mut self, path: &str, id: &str, tag: &str, summary: &str) -> Operation<'_> {
         Operation::new(self, ("post", path), id, tag, summary)
+    }
+
+    pub fn patch(&mut self, path: &str, id: &str, tag: &str, summary: &str) -> Operation<'_> {
+        Operation::new(self, ("patch", path), id, tag, summary)
     }
 
     pub fn delete(&mut self, path: &str, id: &str, tag: &str, summary: &str) -> Operation<'_> {

@@ -11,7 +11,7 @@
 mod body;
 mod caller;
 mod conditional;
-mod description;
+pub mod description;
 mod fields;
 mod frames;
 mod gate;

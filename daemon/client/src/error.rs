@@ -103,7 +103,10 @@ impl ApiError {
                 None => self.kind().and_then(remedy),
             },
         };
-        let failure = Failure::new(format!("{tried}: {self}")).exit_with(exit);
+        let mut failure = Failure::new(format!("{tried}: {self}")).exit_with(exit);
+        if let Some(kind) = self.kind().or(self.is_passing().then_some(ProblemKind::NoQuorum)) {
+            failure = failure.of_kind(kind);
+        }
         match remedy {
             Some(remedy) => failure.remedy(remedy),
             None => failure,

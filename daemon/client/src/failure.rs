@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use verbund_api::ProblemKind;
+
 use crate::exit::Exit;
 use crate::t;
 
@@ -11,12 +13,13 @@ pub struct Failure {
     exit: Exit,
     problem: String,
     remedy: Option<String>,
+    kind: Option<ProblemKind>,
 }
 
 impl Failure {
     /// Creates a failure. `problem` describes the attempt and the problem.
     pub fn new(problem: impl Into<String>) -> Self {
-        Self { exit: Exit::Error, problem: problem.into(), remedy: None }
+        Self { exit: Exit::Error, problem: problem.into(), remedy: None, kind: None }
     }
 
     /// Creates a failure for an invalid command line.
@@ -32,7 +35,7 @@ impl Failure {
     /// Creates a failure that prints nothing and exits with 0.
     #[must_use]
     pub const fn silent() -> Self {
-        Self { exit: Exit::Ok, problem: String::new(), remedy: None }
+        Self { exit: Exit::Ok, problem: String::new(), remedy: None, kind: None }
     }
 
     /// Sets the remedy.
@@ -54,6 +57,19 @@ impl Failure {
     pub const fn exit_with(mut self, exit: Exit) -> Self {
         self.exit = exit;
         self
+    }
+
+    /// Sets the kind of problem, by which programs decide what to do.
+    #[must_use]
+    pub const fn of_kind(mut self, kind: ProblemKind) -> Self {
+        self.kind = Some(kind);
+        self
+    }
+
+    /// Returns `None` for failures on this machine, and for answers that cannot be read.
+    #[must_use]
+    pub const fn kind(&self) -> Option<ProblemKind> {
+        self.kind
     }
 
     /// Returns the problem without the remedy.

@@ -69,7 +69,30 @@ impl Client {
 
     /// Returns all resources of a kind. Returns none, with index 0, if the daemon is older than the kind.
     pub async fn list(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
-        Ok(self.warn_if_stale(self.all(kind, self.consistency.as_str(), None).await?))
+        Ok(self.warn_if_stale(self.all(kind, self.consistency.as_str(), "").await?))
+    }
+
+    /// Like [`Client::list_stale`], but only the resources that match a selector, such as `spec.customer=kiel`.
+    pub async fn list_selected(&self, kind: Kind, selector: &str) -> Result<Vec<Resource>, Failure> {
+        Ok(self.all(kind, "stale", &selecting(selector)).await?.value)
+    }
+
+    /// Returns up to `limit` resources that match a selector, and the token with which the next page is read.
+    pub async fn page(
+        &self,
+        kind: Kind,
+        selector: &str,
+        limit: usize,
+        token: Option<&str>,
+    ) -> Result<Read<(Vec<Resource>, Option<String>)>, Failure> {
+        let next = token.map(|token| format!("&continue={}", escape(token))).unwrap_or_default();
+        let (consistency, selecting) = (self.consistency.as_str(), selecting(selector));
+        let path = format!("/v1/{}?consistency={consistency}&limit={limit}{selecting}{next}", kind.plural());
+        let page = self.read::<ResourceList>(&path).await?;
+        let page = page.map_err(|error| error.failure(t!("client-reading", what = kind.plural())))?;
+        let Read { value, index, age, bytes } = page;
+        let items = value.items.into_iter().map(serde_json::from_value).collect::<Result<_, _>>()?;
+        Ok(Read { value: (items, value.metadata.next), index, age, bytes })
     }
 
     /// Like [`Client::list`], but the resources may be old. Use it for details that are only shown beside other data.
@@ -80,22 +103,22 @@ impl Client {
     /// Like [`Client::list_stale`], but also returns the index of the state. Use it for commands that must work without
     /// a quorum.
     pub async fn read_stale(&self, kind: Kind) -> Result<Read<Vec<Resource>>, Failure> {
-        self.all(kind, "stale", None).await
+        self.all(kind, "stale", "").await
     }
 
     /// Like [`Client::list_stale`], but each spec has only these fields. Use it for kinds with large resources.
     pub async fn list_parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Resource>, Failure> {
         let fields: String = fields.iter().map(|field| format!(",spec.{field}")).collect();
-        Ok(self.all(kind, "stale", Some(&format!("metadata,status{fields}"))).await?.value)
+        let query = format!("&fields={}", escape(&format!("metadata,status{fields}")));
+        Ok(self.all(kind, "stale", &query).await?.value)
     }
 
-    async fn all(&self, kind: Kind, consistency: &str, fields: Option<&str>) -> Result<Read<Vec<Resource>>, Failure> {
-        let fields = fields.map(|fields| format!("&fields={}", escape(fields))).unwrap_or_default();
+    async fn all(&self, kind: Kind, consistency: &str, query: &str) -> Result<Read<Vec<Resource>>, Failure> {
         let mut items = Vec::new();
         let mut next = String::new();
         let mut limit = SAFE_LIMIT;
         loop {
-            let path = format!("/v1/{}?consistency={consistency}&limit={limit}{fields}{next}", kind.plural());
+            let path = format!("/v1/{}?consistency={consistency}&limit={limit}{query}{next}", kind.plural());
             let page = match self.read::<ResourceList>(&path).await? {
                 Ok(page) => page,
                 // These resources are larger than those before.
@@ -311,6 +334,10 @@ pub(super) fn is_refused_certificate(error: &ApiError) -> bool {
 pub(super) fn is_refused_handshake(error: &ApiError) -> bool {
     let (ApiError::Broken(text) | ApiError::Unreachable(text)) = error else { return false };
     text.contains("fatal alert")
+}
+
+fn selecting(selector: &str) -> String {
+    if selector.is_empty() { String::new() } else { format!("&fieldSelector={}", escape(selector)) }
 }
 
 fn number(headers: &HeaderMap, name: &::http::HeaderName) -> Option<u64> {

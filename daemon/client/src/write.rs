@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ::http::Method;
 use futures::StreamExt as _;
+use verbund_api::ProblemKind;
 use verbund_api::port::Submitted;
 use verbund_api::wire::{ENVELOPE_TYPE, SessionDocument};
 use verbund_identity::{Envelope, Precondition, Statement};
@@ -187,6 +188,7 @@ impl Client {
                 let path = kept?.display().to_string();
                 Err(Failure::new(t!("client-unknown", about = about, reason = error.to_string()))
                     .remedy(t!("client-unknown-remedy", path = path))
+                    .of_kind(ProblemKind::OutcomeUnknown)
                     .exit_with(Exit::Unknown))
             }
         }
@@ -290,7 +292,7 @@ impl Client {
     #[must_use]
     pub fn refused(&self, about: &str, refusal: &Refusal) -> Failure {
         let remedies = self.other_contexts(refusal).into_iter().chain(super::error::of_refusal(refusal));
-        let failure = Failure::new(format!("{about}: {}", verbund_errors::refusal(refusal)));
+        let failure = Failure::new(format!("{about}: {}", verbund_errors::refusal(refusal))).of_kind(refusal.into());
         remedies.fold(failure, |failure, remedy| failure.and_remedy(&remedy))
     }
 }

@@ -115,6 +115,7 @@ impl<P: Port> Controller<P> {
         let clock = self.port.now().max(state.time());
         let mut others = coordinators(state, clock);
         others.extend(ended_suspensions(state, clock));
+        others.extend(state.has_month_to_close(clock).then_some(Task::CloseMonth));
         let state = Arc::clone(state);
         let mut search = std::mem::take(&mut self.search);
         let look = move || (search.look(&state, clock), search);
@@ -146,6 +147,7 @@ impl<P: Port> Controller<P> {
                 let (kind, name) = (Kind::Suspension, name.to_string());
                 self.port.say(Command::Delete { kind, name }).await
             }
+            Task::CloseMonth => self.port.say(Command::CloseMonth {}).await,
             Task::Replan(workload) => self.port.say(Command::Replan { workload: workload.clone() }).await,
         }
     }

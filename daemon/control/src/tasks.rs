@@ -44,6 +44,8 @@ pub enum Task {
     Install(Hash),
     /// End a suspension whose time is over.
     Resume(SuspensionName),
+    /// Close the next statements whose month is over.
+    CloseMonth,
 }
 
 /// Returns the due tasks, the most urgent first. Does not include the batches of verdicts, because other tasks must not delay

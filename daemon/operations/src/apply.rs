@@ -9,6 +9,7 @@ use std::path::Path;
 use serde::Deserialize;
 use serde_json::Value;
 use verbund_identity::Precondition;
+use verbund_model::catalogue::OrderName;
 use verbund_model::resource::{Action, Address, Cluster, UserRole, Workload};
 use verbund_model::view::{API_VERSION, Kind, Resource};
 use verbund_model::{Accepted, Command, Document, Hash, NodeId, OrgName, SiteName, UserId};
@@ -17,9 +18,12 @@ pub use self::sources::{FileDocument, in_files};
 use self::versions::outdated;
 use super::document::{self, Described, Origin, RequestedChange, named, read};
 use super::ready::ready;
-use super::{database, volumes};
+use super::{catalogue, database, volumes};
 use crate::client::{Change, Client};
 use crate::failure::Failure;
+use crate::order::Found;
+use crate::order::customer::OrderSpec;
+use crate::order::key::OrderKeys;
 use crate::{t, yaml};
 
 /// Maximum size of a file in bytes. A mistake in one document fails all of them, so larger files would not be practical.
@@ -262,6 +266,7 @@ async fn sequence(
         RequestedChange::Cluster { site, spec } => {
             vec![super::cluster::described(client, &one.name, site.as_ref(), spec).await?]
         }
+        RequestedChange::Order(name, spec) => return Ok(ordering(client, one, name, spec).await),
     };
     if let Some(now) = now {
         remove_unchanged(&mut commands, &one.requested, now);
@@ -274,6 +279,20 @@ async fn sequence(
     // half stored.
     commands.sort_by_key(|command| !matches!(command, Command::SetSiteMaintenance { .. }));
     Ok(Sequence::of(one, commands))
+}
+
+/// Returns the step that places or changes an order, or the reason why there is none.
+async fn ordering(client: &Client, one: &Prepared, name: &OrderName, spec: &OrderSpec) -> Sequence {
+    let done = |result| Sequence { result: Some(result), ..Sequence::of(one, Vec::new()) };
+    let sequence = async {
+        let keys = OrderKeys::open(client).await?;
+        let now = client.get(Kind::Order, name.as_str()).await?.map(|read| Found::of(&read.value)).transpose()?;
+        Ok(match spec.step(client, &keys, name, now.as_ref()).await? {
+            Some(step) => Sequence { precondition: step.precondition, ..Sequence::of(one, vec![step.command]) },
+            None => done(Ok(Accepted::Unchanged { version: now.map_or(0, |found| found.version) })),
+        })
+    };
+    sequence.await.unwrap_or_else(|failure| done(Err(failure)))
 }
 
 /// Removes the commands that would change nothing. One-time requests such as exceptions are always sent, because the
@@ -290,6 +309,7 @@ fn remove_unchanged(commands: &mut Vec<Command>, requested: &RequestedChange, no
                 commands.clear();
             }
         }
+        RequestedChange::Order(..) => {}
         RequestedChange::Commands(_) if matches!(now.kind, Kind::Exception | Kind::Change) => {}
         RequestedChange::Commands(_) => {
             // The changes that the resource's own document asks for.
@@ -364,6 +384,11 @@ fn prepare(
             Ok(mut one) => {
                 for (field, found, unit) in document::units::doubtful(&one.requested) {
                     tell(&t!("document-unit", name = name.as_str(), field = field, found = found, unit = unit));
+                }
+                if let RequestedChange::Commands(commands) = &one.requested
+                    && let [Command::ApplyCatalogueEntry { name, schema_version, document, .. }] = &commands[..]
+                {
+                    catalogue::stays_draft(name, *schema_version, document).iter().for_each(|text| tell(text));
                 }
                 if let RequestedChange::Workload(described) = &mut one.requested
                     && let Some(text) = volumes::leave_to_a_person(&mut described.workload)
@@ -469,6 +494,7 @@ fn command(kind: Kind, name: &str, spec: Value, organisation: Option<&OrgName>) 
             let organisation = spec.organisation.or_else(|| organisation.cloned());
             let organisation = organisation.ok_or_else(|| t!("apply-no-organisation"))?;
             let (schema_version, document) = (spec.schema_version, spec.document);
+            catalogue::check_document(schema_version, &document)?;
             Ok(Command::ApplyCatalogueEntry { name: named(name)?, organisation, schema_version, document })
         }
         Kind::Policy => {

@@ -4,6 +4,7 @@ mod chart;
 mod facts;
 pub mod fixed;
 pub mod manifests;
+pub mod names;
 #[cfg(test)]
 mod tests;
 pub mod units;
@@ -16,6 +17,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 use verbund_agent_core::pods;
+use verbund_model::catalogue::OrderName;
 use verbund_model::resource::{
     Cluster, ClusterSpec, Consent, Evidence, EvidenceKind, EvidenceSubject, FenceLevel, LicenceVeto, Millis, Mode,
     SiteFacts, Timings, Workload, WorkloadSpec,
@@ -25,6 +27,7 @@ use verbund_model::{Command, Document, Hash, OrgName, SiteName, TicketName, Work
 
 use self::chart::Chart;
 use self::volatile::Volatile;
+use crate::order::customer::OrderSpec;
 use crate::{t, values};
 
 /// Where a document comes from, and the command line's defaults for it.
@@ -198,6 +201,10 @@ pub fn requested(kind: Kind, name: &str, spec: &Value, origin: Origin<'_>) -> Re
     }
     let command = match kind {
         Kind::Workload => return workload(name, spec, origin).map(|w| Some(RequestedChange::Workload(Box::new(w)))),
+        Kind::Order => {
+            let order = RequestedChange::Order(named(name)?, Box::new(names::read("spec", &spec)?));
+            return Ok(Some(order));
+        }
         Kind::Cluster => return cluster(name, spec).map(Some),
         Kind::Site => return site(name, spec).map(|commands| Some(RequestedChange::Commands(commands))),
         Kind::Organisation => {
@@ -290,6 +297,8 @@ pub enum RequestedChange {
     Commands(Vec<Command>),
     /// A workload. The user may already have seen its plan.
     Workload(Box<Described>),
+    /// An order, whose request is not sealed yet.
+    Order(OrderName, Box<OrderSpec>),
     /// New properties of an existing cluster.
     Cluster {
         /// The cluster's site, if the document names it. A cluster never moves to another site.

@@ -22,6 +22,22 @@ pub trait Lists {
         self.all(kind).await?.iter().map(|one| from_resource(one).map(Rc::new)).collect()
     }
 
+    /// Returns the resources of a kind that `fits` accepts. A site sends only those that match `selector`.
+    async fn selected<T: DeserializeOwned + 'static>(
+        &self,
+        kind: Kind,
+        _selector: &str,
+        fits: impl Fn(&T) -> bool,
+    ) -> Result<Vec<Rc<T>>, Failure> {
+        Ok(self.all_typed(kind).await?.into_iter().filter(|one| fits(one)).collect())
+    }
+
+    /// Returns the resource with this name as `T`, if there is one.
+    async fn named<T: DeserializeOwned + 'static>(&self, kind: Kind, name: &str) -> Result<Option<Rc<T>>, Failure> {
+        let all = self.all(kind).await?;
+        all.iter().find(|one| one.metadata.name == name).map(|one| from_resource(one).map(Rc::new)).transpose()
+    }
+
     /// Returns all resources of a kind. Their specs may have only these fields.
     async fn parts(&self, kind: Kind, _fields: &[&str]) -> Result<Vec<Rc<Resource>>, Failure> {
         self.all(kind).await
@@ -41,6 +57,20 @@ pub trait Lists {
 impl Lists for Client {
     async fn all(&self, kind: Kind) -> Result<Vec<Rc<Resource>>, Failure> {
         Ok(self.list_stale(kind).await?.into_iter().map(Rc::new).collect())
+    }
+
+    async fn selected<T: DeserializeOwned + 'static>(
+        &self,
+        kind: Kind,
+        selector: &str,
+        fits: impl Fn(&T) -> bool,
+    ) -> Result<Vec<Rc<T>>, Failure> {
+        let all: Result<Vec<T>, _> = self.list_selected(kind, selector).await?.iter().map(from_resource).collect();
+        Ok(all?.into_iter().filter(fits).map(Rc::new).collect())
+    }
+
+    async fn named<T: DeserializeOwned + 'static>(&self, kind: Kind, name: &str) -> Result<Option<Rc<T>>, Failure> {
+        self.get(kind, name).await?.map(|read| from_resource(&read.value).map(Rc::new)).transpose()
     }
 
     async fn parts(&self, kind: Kind, fields: &[&str]) -> Result<Vec<Rc<Resource>>, Failure> {

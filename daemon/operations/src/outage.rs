@@ -112,7 +112,7 @@ fn first_cause(error: &(dyn Error + 'static)) -> String {
 }
 
 /// Returns the TLS settings of a browser: any server with a certificate that this machine trusts.
-fn tls_of_visitors() -> Result<ClientConfig, Failure> {
+pub fn tls_of_visitors() -> Result<ClientConfig, Failure> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());

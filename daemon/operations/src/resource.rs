@@ -1,5 +1,7 @@
 //! Finds resources of any kind by the beginning of their names, and deletes them.
 
+use verbund_api::ProblemKind;
+use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::Action;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Command, OrgName, UserId};
@@ -45,7 +47,9 @@ pub fn sort(resources: &mut [Resource], field: &str) {
 /// Returns the failure for a resource that does not exist.
 pub fn none(kind: Kind, name: &str) -> Failure {
     let what = format!("{}/{name}", kind.plural());
-    Failure::new(t!("resource-none", what = what)).remedy(t!("resource-none-remedy", kind = kind.plural()))
+    Failure::new(t!("resource-none", what = what))
+        .remedy(t!("resource-none-remedy", kind = kind.plural()))
+        .of_kind(ProblemKind::NotFound)
 }
 
 /// Returns the same failure, with a hint if the name is that of a site's cluster, or of a cluster's site.
@@ -79,6 +83,7 @@ pub fn deletion(kind: Kind, name: &str) -> Result<Command, Failure> {
             Ok(Command::UnbindRole { organisation: organisation.parse()?, user: user.parse()?, role })
         }
         Kind::Workload => Ok(Command::DeleteWorkload { name: name.parse()? }),
+        Kind::Order => Ok(Command::Order { name: name.parse()?, step: OrderStep::End {} }),
         Kind::Cluster => Ok(Command::RemoveCluster { name: name.parse()? }),
         Kind::Evidence => Ok(Command::DeleteEvidence { name: name.parse()? }),
         Kind::Finding => Ok(Command::DeleteFinding { name: name.parse()? }),

@@ -31,6 +31,7 @@ const DELETABLE: &[Kind] = &[
     Kind::Incident,
     Kind::LicenceVeto,
     Kind::Secret,
+    Kind::Order,
 ];
 
 /// Returns true if there is a command that deletes resources of this kind.

@@ -91,11 +91,12 @@ impl Inquirer {
     }
 
     /// Asks all clusters with a copy of the workload at the same time. Asks all other clusters, too, if the question is
-    /// about what copies left. Fails if the workload does not exist, or has no copy on the given cluster.
+    /// about what copies left. Fails if the workload is unknown, or has no copy on the given cluster.
     pub async fn ask(&self, signed: SignedQuestion) -> Result<Vec<CopyAnswer>, Refusal> {
         let state = self.0.node.read_stale().0;
         let workload = signed.question.workload();
-        if state.workload(workload).is_none() && !signed.question.is_about_new() {
+        let is_deleted = signed.question.is_about_remains() && state.last_owner(workload).is_some();
+        if state.workload(workload).is_none() && !is_deleted && !signed.question.is_about_new() {
             return Err(Refusal::NotFound { what: Phrase::Resource(Kind::Workload, workload.to_string()) });
         }
         let mut places = places(&state, &signed);
@@ -227,7 +228,8 @@ impl Inquirer {
 fn places(state: &State, signed: &SignedQuestion) -> Vec<(ClusterName, Option<CopyRole>)> {
     let placement = state.placement(signed.question.workload()).map(|placement| &placement.value);
     let copies = placement.map_or(&[][..], |placement| &placement.copies);
-    let ran = placement.is_some_and(|placement| placement.epoch > 0);
+    let is_deleted = state.workload(signed.question.workload()).is_none();
+    let ran = is_deleted || placement.is_some_and(|placement| placement.epoch > 0);
     let remains = signed.question.is_about_remains() && (ran || signed.cluster.is_some());
     if !remains && !signed.question.is_about_new() {
         return copies.iter().map(|copy| (copy.cluster.clone(), Some(copy.role))).collect();

@@ -76,6 +76,9 @@ files!(
     "page-signing.ftl",
     "refusal.ftl",
     "problem.ftl",
+    "catalogue.ftl",
+    "order.ftl",
+    "portal.ftl",
 );
 
 static LANG: OnceLock<Lang> = OnceLock::new();
@@ -110,6 +113,12 @@ pub fn within<T>(lang: Lang, say: impl FnOnce() -> T) -> T {
     let said = say();
     OTHERS.set(before);
     said
+}
+
+/// Like [`within`], for work that waits. It sets the language for each poll, because a thread handles several requests at once.
+pub async fn in_language<T>(lang: impl Fn() -> Lang, work: impl Future<Output = T>) -> T {
+    let mut work = std::pin::pin!(work);
+    std::future::poll_fn(|context| within(lang(), || work.as_mut().poll(context))).await
 }
 
 /// Returns the text with this id in the current language.

@@ -30,6 +30,17 @@ const MESSAGES: &[(&str, &str)] = &[
         "„{0}“ ist kein DNS-Name wie fach.example. Erlaubt sind a-z, 0-9, '-' und Punkte zwischen den Teilen, ohne Punkt am Ende",
     ),
     ("invalid IP address syntax", "das ist keine IP-Adresse"),
+    // The errors of `verbund_model::catalogue` and `verbund_model::local`.
+    (
+        "\"{}\" is not a number with up to 6 decimals; write {}",
+        "„{0}“ ist keine Zahl mit Punkt und bis zu 6 Nachkommastellen. Schreiben Sie {1}",
+    ),
+    (
+        "\"{}\" is not a version; {}",
+        "„{0}“ ist keine Version. Erlaubt sind bis zu 32 der Zeichen a-z, 0-9 und '.', etwa \"17.1\"",
+    ),
+    ("\"{}\" is no date: {}", "„{0}“ ist kein Datum. Schreiben Sie es wie 2026-12-18"),
+    ("\"{}\" is not a month; {}", "„{0}“ ist kein Monat. Schreiben Sie ihn wie 2027-01"),
     // `verbund_model::id::NameError`.
     (
         "{} \"{}\" is not allowed: use 1 to {} of the characters a-z, 0-9 and '-', beginning and ending with a letter or \

@@ -44,7 +44,7 @@ fn variables(body: &str) -> BTreeSet<String> {
 }
 
 /// Sources of the crates that use `t!`.
-const SOURCES: [&str; 12] = [
+const SOURCES: [&str; 13] = [
     "daemon/api/src",
     "daemon/audit/src",
     "daemon/client/src",
@@ -52,6 +52,7 @@ const SOURCES: [&str; 12] = [
     "daemon/errors/src",
     "daemon/join/src",
     "daemon/operations/src",
+    "daemon/portal/src",
     "daemon/serve/src",
     "daemon/texts/src",
     "daemon/verbund/src",

@@ -2,4 +2,4 @@
 
 #[cfg(test)]
 pub use verbund_texts::find;
-pub use verbund_texts::{Arg, Lang, exists, init, lang, text, text_in, within};
+pub use verbund_texts::{Arg, Lang, exists, init, lang, text, text_in};

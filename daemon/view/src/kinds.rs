@@ -4,14 +4,16 @@ use std::borrow::Borrow;
 
 use jiff::Timestamp;
 use serde_json::Value;
+use verbund_client::from_resource;
+use verbund_model::catalogue::Decimal;
 use verbund_model::resource::{Action, Address, CopyRole, KeyOwner, Order, PlacedCopy, Waiting};
-use verbund_model::view::{Kind, Resource};
+use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_operations::proposal::act;
 use verbund_operations::silence::{self, Silences};
 use verbund_operations::{database, placing};
 use verbund_texts::{listed, local_of, t};
 
-use crate::{Cell, Table};
+use crate::{Cell, Table, numbers};
 
 /// Returns a table of resources, with the columns of their kind.
 pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
@@ -23,17 +25,19 @@ pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
     };
     let mut heading = vec![if kinds.len() > 1 { t!("column-resource") } else { t!("column-name") }];
     heading.extend(columns.iter().map(|column| (column.heading)()));
-    heading.extend([t!("column-version"), t!("column-changed")]);
+    // Orders have a version and a time of their own.
+    let has_metadata = kinds.len() != 1 || !kinds.contains(&Kind::Order);
+    heading.extend([t!("column-version"), t!("column-changed")].into_iter().filter(|_| has_metadata));
     let mut table = Table::new(heading);
     for resource in resources {
         let name = resource.metadata.name.clone();
         let text = if kinds.len() > 1 { format!("{}/{name}", resource.kind.plural()) } else { name.clone() };
         let mut row = vec![Cell { text, tone: None, resource: Some((resource.kind, name)) }];
         row.extend(columns.iter().map(|column| column.cell(resource).into()));
-        row.extend([
-            resource.metadata.resource_version.to_string().into(),
-            local_of(&resource.metadata.changed).into(),
-        ]);
+        if has_metadata {
+            let Metadata { resource_version, changed, .. } = &resource.metadata;
+            row.extend([resource_version.to_string().into(), local_of(changed).into()]);
+        }
         table.row(row);
     }
     table
@@ -240,6 +244,14 @@ fn invitation(resource: &Resource) -> String {
     }
 }
 
+fn order_state(order: &Resource) -> String {
+    from_resource(order).map_or_else(|_| text(&order.status["state"]), |order| crate::orders::state(&order))
+}
+
+fn decimal(value: &Value, show: fn(Decimal) -> String) -> String {
+    value.as_str().and_then(|number| number.parse().ok()).map_or_else(|| text(value), show)
+}
+
 macro_rules! column {
     ($id:literal: $pointer:literal) => { column!($id: $pointer, text) };
     ($id:literal: $pointer:literal, $show:expr) => {
@@ -403,6 +415,26 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-updates": "/spec/updates/server"),
         ],
         Kind::ClusterAddresses => &[column!("column-addresses": "/spec/addresses", by_network)],
+        Kind::OrganisationKey => &[column!("column-key": "/spec/key")],
+        Kind::CatalogueVersion => {
+            &[column!("column-organisation": "/spec/organisation"), column!("page-offer": "/spec/document/title")]
+        }
+        Kind::Order => &[
+            column!("column-entry": "/spec/entry"),
+            column!("column-version": "/spec/version"),
+            column!("column-plan": "/spec/plan"),
+            column!("page-provider": "/status/provider"),
+            column!("column-customer": "/spec/customer"),
+            column!("column-state", order_state),
+            column!("column-since": "/status/since", time),
+        ],
+        Kind::Statement => &[
+            column!("page-provider": "/spec/provider"),
+            column!("column-customer": "/spec/customer"),
+            column!("column-net-costs": "/status/total", |total| decimal(total, numbers::euros)),
+            column!("column-availability": "/status/availability", |share| decimal(share, numbers::percent)),
+            column!("column-closed": "/status/closed", yes),
+        ],
         Kind::SealingKey => &[column!("column-key": "/spec/key")],
         Kind::SealedSignature => &[column!("column-proposal": "/spec/draft"), column!("column-signer": "/spec/signer")],
         Kind::Directive => &[column!("column-number": "/spec/number"), column!("column-order": "/spec/order", order)],

@@ -7,7 +7,11 @@ pub mod coordinators;
 pub mod directives;
 pub mod drills;
 pub mod events;
+pub mod focus;
 pub mod kinds;
+pub mod numbers;
+pub mod offers;
+pub mod orders;
 mod paint;
 pub mod placements;
 pub mod proposals;
@@ -17,6 +21,7 @@ pub mod sheet;
 pub mod sites;
 pub mod standby;
 mod table;
+pub mod terms;
 pub mod workloads;
 
 #[cfg(test)]

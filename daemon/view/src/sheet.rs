@@ -51,7 +51,7 @@ pub fn sheet(entries: &[Recorded]) -> csv::Result<Vec<u8>> {
 const BOM: &[u8] = "\u{feff}".as_bytes();
 
 /// Marks a cell as text with an apostrophe if a spreadsheet program could take it for a formula (OWASP, CSV Injection).
-fn as_text(cell: String) -> String {
+pub(crate) fn as_text(cell: String) -> String {
     if cell.trim_start_matches(' ').starts_with(FORMULA) { format!("'{cell}") } else { cell }
 }
 

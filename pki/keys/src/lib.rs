@@ -34,7 +34,7 @@ pub use custody::{
     SourceError, StoredKey, Token, TokenError, TokenKey, TokenKeyInfo, TokenUri, TokenUriError, UnlockError, ask_with,
 };
 pub use files::FileError;
-pub use sealing::{OpenError, Opener, SealError, SealingKey, seal};
+pub use sealing::{OpenError, Opener, SealError, SealingKey, SharedKey, seal};
 pub use secret::{OpenSecretError, SealSecretError, SecretValues, open_secret, reseal_secret, seal_secret};
 pub use site_keys::{
     Anchor, InitOptions, InitReport, Issued, NextRoot, Piece, Revocation, SiteKeys, SiteKeysError, State,

@@ -3,6 +3,7 @@
 
 #[cfg(any(feature = "pkcs11", test))]
 mod decapsulated;
+mod shared;
 
 use std::fmt;
 
@@ -16,6 +17,8 @@ use verbund_model::{Algorithm, PublicKey};
 use zeroize::Zeroizing;
 
 use crate::custody::{KeyError, Signer as _, SoftwareKey, TokenError};
+
+pub use shared::SharedKey;
 
 type Kem = DhP384HkdfSha384;
 type PrivateKey = <Kem as KemTrait>::PrivateKey;

@@ -7,10 +7,14 @@
 use verbund_identity::envelope::EnvelopeError;
 use verbund_identity::statement::StatementError;
 use verbund_identity::{Authentication, Envelope, SignatureVerifier, Statement, is_fixed_form};
+use verbund_model::WorkloadName;
+use verbund_model::catalogue::OrderState;
 use verbund_model::phrase::{self, Phrase};
+use verbund_model::resource::UserRole;
 use verbund_model::resource::{KeyOwner, Millis, NodeStanding, RegisteredKey, Standing};
 use verbund_model::{Command, Hash, KeyId, Refusal};
 
+use crate::authority::{Needed, Scope};
 use crate::entry::{EntryError, MAX_ENTRY};
 use crate::object::label;
 use crate::state::State;
@@ -62,6 +66,24 @@ impl State {
         let registered = self.check_key(key)?;
         self.check_algorithm(registered)?;
         crate::authority::check(self, command, key, &registered.owner, now)
+    }
+
+    /// Like [`State::authorise`], for the right to delete the data that a workload left, also after the workload was deleted.
+    /// Fails while an order's provider must keep that data.
+    pub fn authorise_clearing(&self, key: &KeyId, name: &WorkloadName, now: Millis) -> Result<(), Refusal> {
+        let Some(owner) = self.last_owner(name).filter(|_| self.workload(name).is_none()) else {
+            return self.authorise(key, &Command::DeleteWorkload { name: name.clone() }, now);
+        };
+        let registered = self.check_key(key)?;
+        self.check_algorithm(registered)?;
+        let needed = Needed::Role(UserRole::Softwarebetreiber, Scope::Organisation(owner));
+        crate::authority::may(self, needed, key, &registered.owner, now)?;
+        match self.open_order(name) {
+            Some(order) if order.state != OrderState::Retained || !order.is_over(now) => {
+                Err(Refusal::Conflict { what: phrase::data_is_retained(name) })
+            }
+            _ => Ok(()),
+        }
     }
 
     fn check_federation(&self, statement: &Statement) -> Result<(), Refusal> {

@@ -4,25 +4,27 @@
 //! |---|---|
 //! | m coordinators | propose and approve: admissions; handovers of an excluded organisation's workloads; policies, timings, the crypto profile, formats and directives; replacing a voter by hand; the set of coordinators; an organisation's new administrator; a site's next trust anchor |
 //! | one coordinator | invite, revoke an invitation, refuse a request for admission; prove that its own key is in use; declare other coordinators' keys lost; create an organisation with its first administrator, set its roles, suspend and resume members; set its own name; delete catalogue entries; give one of two approvals of an exception, end an exception; accept and reject evidence; manage tasks and DNS zones; `ConfirmFence` at clusters of an excluded site; delete workloads of an excluded organisation |
-//! | organisation's administrator | its name and contact, users, keys, role bindings, sub-organisations with their roles, windows and freezes; reporting its tasks as done; leaving |
+//! | organisation's administrator | its name and contact, users, keys, role bindings, its key for orders, sub-organisations with their roles, windows and freezes; reporting its tasks as done; leaving |
 //! | Plattformbetreiber | its own sites: facts, windows and freezes, issuing CAs, sealing key, nodes, clusters and their addresses, evidence, findings, licence vetoes, `ConfirmFence` at its clusters; sealing delegated secrets to further sites; withdrawing a site's signature for an appointment; declaring coordinators' keys lost |
 //! | Softwarebetreiber | its own workloads: apply, delete, secrets, failover, relocate, failback, drill, changes, incidents, requesting exceptions; taking over workloads that are handed to its organisation |
-//! | Cloud-Service-Anbieter | its own offerings |
-//! | Cloud-Service-Kunde | its own consents; reporting incidents of workloads that hold its data |
-//! | node | verdicts, leases and due work, including that of the coordinators and the end of suspensions, each with a proof that apply checks; its crypto abilities; confirming that it trusts a new anchor |
+//! | Cloud-Service-Anbieter | its own offerings; the provider's steps and the incidents of their orders |
+//! | Cloud-Service-Kunde | its own orders and consents; reporting incidents of workloads that hold its data |
+//! | user | write its own sealing key |
+//! | node | verdicts, leases and due work, including that of the coordinators, the end of suspensions and of months, each with a proof that apply checks; its crypto abilities; confirming that it trusts a new anchor |
 //! | node, coordinator | submit a directive, which proves itself |
 //! | coordinator, also with a lapsed key | submit a directive, sign a proposed one; write its own sealing key and sealed signatures; one of m objections to an appointment |
 //! | agent | its starts; observations, reports and receipts of its cluster |
 //! | invitation | one request for admission |
 //! | anyone but an invitation | open sessions; submit sites' signatures for an appointment of coordinators; withdraw its own approval |
 //!
-//! Everything else is refused. An auditor has no command of its own.
+//! Everything else is refused.
 
+use verbund_model::catalogue::{OrderStep, ServiceOrder};
 use verbund_model::phrase::{self, Phrase, ToPhrase};
 use verbund_model::resource::{Action, EvidenceSubject, KeyOwner, Millis, Node, Proposal, Site, User, UserRole};
 use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, SiteName, WorkloadName};
 
-use crate::format::COORDINATORS_DELETE_ENTRIES;
+use crate::format::{COORDINATORS_DELETE_ENTRIES, ORDERS};
 use crate::object::label;
 use crate::state::State;
 use crate::written;
@@ -42,6 +44,10 @@ pub enum Needed<'a> {
     Invitation,
     /// A user with this role in this scope.
     Role(UserRole, Scope<'a>),
+    /// A user with one of these roles in this scope.
+    EitherRole([UserRole; 2], Scope<'a>),
+    /// A user, or a coordinator even if the key has lapsed.
+    Person,
     /// Any node. The command contains its own proof.
     Node,
     /// A node or a coordinator. The command contains its own proof.
@@ -169,14 +175,27 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         C::OpenIncident { customer: Some(customer), .. } => {
             Needed::Role(CloudServiceKunde, Scope::Organisation(customer))
         }
-        C::OpenIncident { workload, .. } => Needed::Role(Softwarebetreiber, workload_of(state, workload)),
+        C::OpenIncident { workload, .. } => operator_or_provider(state, workload, workload_of(state, workload)),
         C::CloseChange { name, .. } => {
             let owner = state.change(name).map(|change| &change.value.organisation);
             Needed::Role(Softwarebetreiber, owner.map_or(Scope::Nothing, Scope::Organisation))
         }
-        C::CloseIncident { name } => {
-            let owner = state.incident(name).map(|incident| &incident.value.organisation);
-            Needed::Role(Softwarebetreiber, owner.map_or(Scope::Nothing, Scope::Organisation))
+        C::CloseIncident { name } => match state.incident(name).map(|incident| &incident.value) {
+            Some(found) => operator_or_provider(state, &found.workload, Scope::Organisation(&found.organisation)),
+            None => Needed::Role(Softwarebetreiber, Scope::Nothing),
+        },
+
+        C::Order { step: OrderStep::Place { customer, .. }, .. } => {
+            Needed::Role(CloudServiceKunde, Scope::Organisation(customer))
+        }
+        C::Order { name, step } => {
+            let order = state.order(name).map(|order| &order.value);
+            let (role, party) = if step.is_customers() {
+                (CloudServiceKunde, order.map(|order| &order.customer))
+            } else {
+                (CloudServiceAnbieter, order.map(|order| &order.provider))
+            };
+            Needed::Role(role, party.map_or(Scope::Nothing, Scope::Organisation))
         }
 
         C::Apply { resource } => written::writer(state, resource),
@@ -192,6 +211,7 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::OpenLease { .. }
         | C::PlanNext { .. }
         | C::Replan { .. }
+        | C::CloseMonth {}
         | C::ReportCrypto { .. }
         | C::RetireCoordinator { .. }
         | C::InstallCoordinators { .. }
@@ -201,6 +221,19 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
         | C::ReportCopies { cluster, .. }
         | C::ReportDatabase { cluster, .. }
         | C::Receipt { cluster, .. } => Needed::Agent(cluster),
+    }
+}
+
+/// Returns who may open and close the incidents of a workload that belongs to `scope`, or of an order.
+fn operator_or_provider<'a>(state: &'a State, name: &WorkloadName, scope: Scope<'a>) -> Needed<'a> {
+    // After an order has ended, another organisation may use its name for a workload.
+    let is_ordered = |order: &&ServiceOrder| scope == Scope::Nothing || scope == Scope::Organisation(&order.provider);
+    match state.order(name).map(|order| &order.value).filter(is_ordered) {
+        Some(order) => {
+            let roles = [UserRole::Softwarebetreiber, UserRole::CloudServiceAnbieter];
+            Needed::EitherRole(roles, Scope::Organisation(&order.provider))
+        }
+        None => Needed::Role(UserRole::Softwarebetreiber, scope),
     }
 }
 
@@ -267,6 +300,10 @@ pub(crate) fn may(
             let binding = state.role_binding(&(organisation.clone(), user.clone(), *role));
             binding.is_some_and(|binding| counts(organisation, &binding.value.sites, *scope))
         }
+        (Needed::EitherRole(roles, scope), _) => {
+            roles.iter().any(|role| may(state, Needed::Role(*role, *scope), key, owner, now).is_ok())
+        }
+        (Needed::Person, owner) => matches!(owner, KeyOwner::User { .. } | KeyOwner::Coordinator),
         (Needed::Node, owner) => matches!(owner, KeyOwner::Node { .. }),
         (Needed::NodeOrCoordinator, owner) => matches!(owner, KeyOwner::Node { .. } | KeyOwner::Coordinator),
         (Needed::Agent(wanted), KeyOwner::Agent { cluster }) => cluster == *wanted,
@@ -317,6 +354,10 @@ impl ToPhrase for Needed<'_> {
             Self::Coordinator | Self::AnyCoordinator => phrase::a_coordinator(),
             Self::Invitation => phrase::invited_site(),
             Self::Node => phrase::a_node(),
+            Self::Person => phrase::coordinator_or(phrase::a_user()),
+            Self::EitherRole([one, other], scope) => {
+                phrase::either(Self::Role(*one, *scope), Self::Role(*other, *scope))
+            }
             Self::NodeOrCoordinator => phrase::node_or_coordinator(),
             Self::Agent(cluster) => phrase::agent(cluster),
             Self::CoordinatorOr(role, scope) => phrase::coordinator_or(Self::Role(*role, *scope)),
@@ -327,9 +368,13 @@ impl ToPhrase for Needed<'_> {
     }
 }
 
-/// Returns true if an organisation with these roles can give `role` to its users.
+/// Returns true if an organisation with these roles can give `role` to its users, in a log format.
 #[must_use]
-pub fn can_give(roles: &std::collections::BTreeSet<verbund_model::resource::OrgRole>, role: UserRole) -> bool {
+pub fn can_give(
+    roles: &std::collections::BTreeSet<verbund_model::resource::OrgRole>,
+    role: UserRole,
+    format: u32,
+) -> bool {
     use verbund_model::resource::OrgRole as O;
     let has = |wanted: &[O]| wanted.iter().any(|role| roles.contains(role));
     match role {
@@ -337,7 +382,9 @@ pub fn can_give(roles: &std::collections::BTreeSet<verbund_model::resource::OrgR
         UserRole::Plattformbetreiber => has(&[O::Plattformbetreiber]),
         UserRole::Softwarebetreiber => has(&[O::Softwarebetreiber]),
         UserRole::CloudServiceAnbieter => has(&[O::Plattformbetreiber, O::Softwarebetreiber, O::CloudIntegrator]),
-        UserRole::CloudServiceKunde => has(&[O::CloudServiceKunde]),
+        UserRole::CloudServiceKunde => {
+            has(&[O::CloudServiceKunde]) || (format >= ORDERS && has(&[O::CloudServiceVermittler]))
+        }
     }
 }
 

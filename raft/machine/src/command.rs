@@ -28,6 +28,8 @@ mod maintenance;
 mod manifest;
 mod moves;
 mod names;
+mod offer_form;
+mod order;
 mod organisation;
 mod planning;
 mod replication;
@@ -47,6 +49,7 @@ mod veto;
 mod workload;
 mod workload_form;
 
+pub use catalogue::offer_of;
 pub(crate) use planning::sound_plan;
 pub use workload_form::check_manifest;
 

@@ -61,6 +61,7 @@ impl CommandContext<'_> {
         self.note_life();
         self.settle_replications();
         self.settle_incidents();
+        self.settle_meters();
         Ok(accepted)
     }
 
@@ -112,6 +113,8 @@ impl CommandContext<'_> {
                 self.apply_catalogue_entry(name, organisation, *schema_version, document)
             }
             C::DeleteCatalogueEntry { name } => self.delete_catalogue_entry(name),
+            C::Order { name, step } => self.order(name, step),
+            C::CloseMonth {} => Ok(self.close_month()),
             C::SetSiteFacts { site, facts } => self.set_site_facts(site, facts),
             C::SetSiteMaintenance { site, maintenance } => self.set_site_maintenance(site, maintenance),
             C::SetOrganisationMaintenance { organisation, maintenance } => {

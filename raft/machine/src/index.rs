@@ -1,6 +1,8 @@
 //! Indexes derived from the tables, so that no rule has to walk over the state. They are never part of a snapshot or of
 //! the state's hash. A restored state builds them again.
 
+mod orders;
+
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
     Evidence, EvidenceSubject, Exception, Incident, KeyOwner, LicenceVeto, Millis, Organisation, Placement,
@@ -12,6 +14,8 @@ use verbund_model::{
 };
 use verbund_planner::Inventory;
 
+pub(crate) use self::orders::Due;
+use self::orders::Orders;
 use crate::object::Object;
 
 #[derive(Clone, Debug, Default)]
@@ -45,6 +49,7 @@ pub(crate) struct Index {
     pub(crate) hosts_below: Sets<HostName, HostName>,
     /// Verdicts with workloads that are still to be planned.
     pub(crate) pending: OrdSet<u64>,
+    pub(crate) orders: Orders,
 }
 
 /// A set for each key. Empty sets are removed.
@@ -89,6 +94,8 @@ pub(crate) struct Counts {
     pub(crate) catalogue_entries: u64,
     pub(crate) sub_organisations: u64,
     pub(crate) workloads: u64,
+    /// Its orders as a customer.
+    pub(crate) orders: u64,
 }
 
 impl Index {
@@ -118,6 +125,14 @@ impl Index {
             Object::Secret(held) => self.secrets.set(&held.value.workload, held.value.name.clone(), present),
             Object::Finding(held) => self.findings.set(&held.value.site, held.value.name.clone(), present),
             Object::LicenceVeto(held) => self.licence_veto(&held.value, present),
+            Object::CatalogueVersion(held) => {
+                self.orders.versions.set(&held.value.entry, held.value.version.clone(), present);
+            }
+            Object::Order(held) => {
+                self.count(&held.value.customer, present, |counts| &mut counts.orders);
+                self.orders.order(&held.value, present);
+            }
+            Object::Statement(held) => self.orders.statement(&held.value, present),
             _ => {}
         }
     }

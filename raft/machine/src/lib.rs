@@ -51,7 +51,7 @@ mod written;
 
 pub use alarm::Alarm;
 pub use apply::Applied;
-pub use command::check_manifest;
+pub use command::{check_manifest, offer_of};
 pub use coordinators::DeclaredLost;
 pub use entry::{Entry, EntryError, MAX_ENTRY};
 pub use event::StateEvent;

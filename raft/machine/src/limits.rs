@@ -44,6 +44,32 @@ pub const MAX_USERS: u64 = 10_000;
 pub const MAX_ORGANISATION_KEYS: u64 = 100_000;
 /// Catalogue entries of an organisation.
 pub const MAX_CATALOGUE_ENTRIES: u64 = 100_000;
+pub const MAX_PLANS: u64 = 32;
+/// Prices of a plan.
+pub const MAX_PRICES: u64 = 16;
+/// Parameters of a plan.
+pub const MAX_PARAMETERS: u64 = 64;
+/// Entries that an offer needs, directly or through others.
+pub const MAX_DEPENDENCIES: u64 = 64;
+/// Earlier versions of an entry that are kept although no order refers to them.
+pub const KEPT_VERSIONS: usize = 32;
+/// Orders of a customer, including those that have ended and are still kept.
+pub const MAX_ORDERS: u64 = 50_000;
+/// Bytes of an order's request or access data before sealing.
+pub const MAX_ORDER_PART_BYTES: u64 = 16 * 1024;
+/// The same after sealing, with the encapsulated key and the tag.
+pub const MAX_SEALED_PART_BYTES: u64 = MAX_ORDER_PART_BYTES + 97 + 16;
+/// Users who hold the key of their organisation.
+pub const MAX_HOLDERS: u64 = 256;
+/// Bytes of the sealed former keys of an organisation: 1,024 keys.
+pub const MAX_FORMER_KEY_BYTES: u64 = 1_024 * 48 + 97 + 16;
+pub const MAX_STATEMENT_LINES: u64 = 512;
+/// Months for which statements and ended orders are kept after their month.
+pub const KEPT_MONTHS: u16 = 13;
+/// Statements and orders that one entry closes or deletes.
+pub const CLOSING_BATCH: usize = 256;
+/// How long downtime counts as planned after a change or a planned move of a running workload.
+pub const PLANNED_DOWNTIME: Millis = 60 * 60 * 1000;
 /// Organisations directly below one.
 pub const MAX_SUB_ORGANISATIONS: u64 = 100;
 /// Levels of organisations below one that a coordinator created.

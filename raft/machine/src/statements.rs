@@ -32,7 +32,7 @@ impl State {
         verifier: &dyn SignatureVerifier,
     ) -> Result<(), Refusal> {
         let key = self.node_key(signed.node)?;
-        let message = self.statement(finding, signed).message();
+        let message = self.stated(finding, signed).message();
         let holds = is_fixed_form(key.key.algorithm(), &signed.signature.0)
             && verifier.verify(&key.key, &message, &signed.signature.0);
         if holds { Ok(()) } else { Err(Refusal::BadSignature { key: key.id }) }
@@ -66,11 +66,11 @@ impl State {
             voters: &voters,
             strictness,
         };
-        let stated: Vec<Statement> = statements.iter().map(|signed| self.statement(finding, signed)).collect();
+        let stated: Vec<Statement> = statements.iter().map(|signed| self.stated(finding, signed)).collect();
         count(&stated, &demand)
     }
 
-    fn statement(&self, finding: &VoterFinding, signed: &SignedFinding) -> Statement {
+    fn stated(&self, finding: &VoterFinding, signed: &SignedFinding) -> Statement {
         let federation = &self.federation().value;
         Statement {
             federation: federation.id,

@@ -68,6 +68,15 @@ impl Row for LastEpoch {
     type Key = WorkloadName;
 }
 
+/// The organisation of a deleted workload. It may still list and delete the data that the workload left.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct LastOwner(pub(crate) OrgName);
+
+impl Row for LastOwner {
+    const TAG: u8 = 68;
+    type Key = WorkloadName;
+}
+
 /// Something that was excluded. Rows are only added, because an exclusion is permanent.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Trace {
@@ -162,6 +171,7 @@ verbund_model::kinds!(tables! {
     distrusted: Distrusted,
     proofs: Proof,
     losses: Loss,
+    last_owners: LastOwner,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {

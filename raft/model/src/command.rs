@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::catalogue::{OrderName, OrderStep};
 use crate::document::Document;
 use crate::id::{
     CatalogueName, ClusterName, EvidenceName, ExceptionName, FindingName, Hash, KeyId, NodeId, OrgName, SecretName,
@@ -246,7 +247,8 @@ pub enum Command {
         name: CatalogueName,
         /// Name of the author's organisation.
         organisation: OrgName,
-        /// Version of the schema that the document follows.
+        /// Version of the schema that the document follows. With 2, a document with `plans` or `promises` must be a
+        /// complete offer, which customers can order.
         schema_version: u32,
         /// Description of the offered service.
         document: Document,
@@ -702,4 +704,13 @@ pub enum Command {
         /// The report.
         report: DatabaseReport,
     },
+    /// A Cloud-Service-Kunde or a Cloud-Service-Anbieter takes one step of an order.
+    Order {
+        /// Name of the order.
+        name: OrderName,
+        /// The step.
+        step: OrderStep,
+    },
+    /// A node closes statements whose month is over, and deletes statements and orders that ended 13 months ago.
+    CloseMonth {},
 }

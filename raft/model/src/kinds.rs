@@ -263,7 +263,7 @@ macro_rules! kinds {
                 cluster_addresses, addresses_of_cluster: $crate::ClusterName = |addresses| addresses.cluster.clone();
                 status [] times []
             }
-            /// The sealing key of a coordinator, named by the id of the coordinator's signing key.
+            /// The sealing key of a coordinator or user, named by the id of their signing key.
             SealingKey: $crate::resource::PublicSealingKey {
                 "sealing-keys", "the sealing key of", 62;
                 sealing_keys, sealing_key: $crate::KeyId = |key| key.holder;
@@ -274,6 +274,38 @@ macro_rules! kinds {
                 "sealed-signatures", "sealed signature", 63;
                 sealed_signatures, sealed_signature: $crate::Hash = |signature| signature.name;
                 status [] times []
+            }
+            /// The key for which the orders of an organisation are sealed, named like the organisation.
+            OrganisationKey: $crate::resource::OrganisationKey {
+                "organisation-keys", "the key of organisation", 64;
+                organisation_keys, organisation_key: $crate::OrgName = |key| key.organisation.clone();
+                status [] times []
+            }
+            /// An earlier version of a catalogue entry, named `entry.version` with hyphens for the version's dots.
+            CatalogueVersion: $crate::catalogue::CatalogueVersion {
+                "catalogue-versions", "catalogue version", 65;
+                catalogue_versions, catalogue_version: ($crate::CatalogueName, $crate::catalogue::OfferVersion) =
+                    |old| (old.entry.clone(), old.version.clone());
+                status [] times []
+            }
+            /// A customer's order of a service.
+            Order: $crate::catalogue::ServiceOrder {
+                "orders", "order", 66;
+                orders, order: $crate::catalogue::OrderName = |order| order.name.clone();
+                status [
+                    "provider", "sharedWorkload", "state", "since", "until", "activated", "reason", "access", "wanted",
+                    "export", "drill"
+                ] times ["since", "until", "activated"]
+            }
+            /// The usage, costs and availability of an order in one month, named `order.month`.
+            Statement: $crate::catalogue::MonthlyStatement {
+                "statements", "monthly statement", 67;
+                statements, statement: ($crate::catalogue::OrderName, $crate::local::Month) =
+                    |statement| (statement.order.clone(), statement.month);
+                status [
+                    "closed", "until", "lines", "total", "measuredMillis", "plannedDowntimeMillis", "downtimeMillis",
+                    "availability", "meter"
+                ] times ["until"]
             }
         }
     };
@@ -296,6 +328,7 @@ macro_rules! written_kinds {
             ClusterAddresses: $crate::resource::ClusterAddresses, 6, cluster;
             SealingKey: $crate::resource::PublicSealingKey, 6, holder;
             SealedSignature: $crate::resource::SealedSignature, 6, name;
+            OrganisationKey: $crate::resource::OrganisationKey, 6, organisation;
         }
     };
 }

@@ -6,6 +6,7 @@
 //!
 //! **Never in this crate**: I/O, clocks, randomness, tokio, cryptography, and any dependency that brings them.
 
+pub mod catalogue;
 pub mod command;
 pub mod crypto;
 pub mod document;
@@ -24,7 +25,8 @@ pub use command::Command;
 pub use document::Document;
 pub use id::{
     CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, FindingName, Hash, HostName, KeyId, NodeId,
-    OrgName, PolicyName, SecretName, SiteName, SuspensionName, TaskName, TicketName, UserId, WorkloadName,
+    OrgName, PlanName, PolicyName, SecretName, SiteName, SuspensionName, TaskName, TicketName, UnitName, UserId,
+    WorkloadName,
 };
 pub use key::{Algorithm, PublicKey};
 pub use outcome::{Accepted, Outcome, Refusal};

@@ -45,13 +45,15 @@ impl Weekday {
     }
 }
 
-/// Why a text is not a date or a time of day.
+/// Why a text is not a date, a time of day or a month.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LocalError {
     #[error("\"{0}\" is no date: wanted is one such as 2026-12-18, from the year 1996 on")]
     Date(String),
     #[error("\"{0}\" is no time of day: wanted is one such as 22:00, from 00:00 to 24:00")]
     Time(String),
+    #[error("\"{0}\" is not a month; write one such as 2027-01, from the year 1996 on")]
+    Month(String),
 }
 
 /// Shortens a text for an error message.
@@ -144,6 +146,76 @@ impl FromStr for TimeOfDay {
     }
 }
 
+/// A month in local time, such as `2027-01`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, JsonSchema)]
+#[schemars(transparent, extend("pattern" = "^(199[6-9]|[2-9][0-9]{3})-(0[1-9]|1[0-2])$"))]
+pub struct Month {
+    /// Months since January of the year 0.
+    #[schemars(with = "String")]
+    number: u64,
+}
+
+impl Month {
+    #[must_use]
+    pub fn of(time: Millis) -> Self {
+        Self::of_day(day_at(time))
+    }
+
+    fn of_day(day: u64) -> Self {
+        let (year, month, _) = civil(day);
+        Self { number: year * 12 + month - 1 }
+    }
+
+    #[must_use]
+    pub fn plus(self, months: u16) -> Self {
+        Self { number: self.number + u64::from(months) }
+    }
+
+    /// Returns the midnight with which the month begins.
+    #[must_use]
+    pub fn start(self) -> Millis {
+        midnight(self.first_day())
+    }
+
+    /// Returns the midnight with which the next month begins.
+    #[must_use]
+    pub fn end(self) -> Millis {
+        self.plus(1).start()
+    }
+
+    fn first_day(self) -> u64 {
+        day_of((self.number / 12, self.number % 12 + 1, 1))
+    }
+}
+
+impl fmt::Display for Month {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:04}-{:02}", self.number / 12, self.number % 12 + 1)
+    }
+}
+
+impl FromStr for Month {
+    type Err = LocalError;
+
+    fn from_str(text: &str) -> Result<Self, LocalError> {
+        let first: Date = format!("{text}-01").parse().map_err(|_| LocalError::Month(shown(text)))?;
+        Ok(Self::of_day(first.day))
+    }
+}
+
+crate::id::key_by_text!(Month);
+
+/// Returns the start of the same day of the month, `months` later. If that month is too short, returns its end.
+#[must_use]
+pub fn months_later(time: Millis, months: u16) -> Millis {
+    let (now, later) = (Month::of(time), Month::of(time).plus(months));
+    midnight(later.first_day() + day_at(time) - now.first_day()).min(later.end())
+}
+
+fn midnight(day: u64) -> Millis {
+    instant(day, TimeOfDay { minute: 0 })
+}
+
 macro_rules! as_text {
     ($($kind:ident),*) => {$(
         impl Serialize for $kind {
@@ -159,7 +231,7 @@ macro_rules! as_text {
         }
     )*};
 }
-as_text!(Date, TimeOfDay);
+as_text!(Date, TimeOfDay, Month);
 
 /// Returns how far local time is ahead of UTC, in milliseconds.
 #[must_use]

@@ -13,12 +13,13 @@ use std::fmt;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::catalogue::{Decimal, OfferVersion};
 use crate::id::{
     CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, Hash, HostName, KeyId, NodeId, OrgName,
-    SecretName, SiteName, TicketName, UserId, WorkloadName,
+    PlanName, SecretName, SiteName, TicketName, UnitName, UserId, WorkloadName,
 };
 use crate::instant::rfc3339;
-use crate::local::{Date, TimeOfDay};
+use crate::local::{Date, Month, TimeOfDay};
 use crate::resource::{KubernetesVersion, MaintenanceOf, Millis, UserRole};
 use crate::view::Kind;
 
@@ -214,7 +215,7 @@ macro_rules! plain {
 
 plain!(Text as to_string:
     str, String, CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, Hash, HostName, KeyId, NodeId, OrgName, SecretName, SiteName, TicketName,
-    UserId, WorkloadName, Date, TimeOfDay, KubernetesVersion, Kind, i32,
+    UserId, WorkloadName, Date, TimeOfDay, KubernetesVersion, Kind, i32, PlanName, UnitName, OfferVersion, Decimal, Month,
 );
 
 macro_rules! numbers {

@@ -30,6 +30,7 @@ mod succession;
 mod suspension;
 mod task;
 mod user;
+mod words;
 mod workload;
 
 pub use address::{API_NETWORK, Address, AddressError};
@@ -60,13 +61,14 @@ pub use placement::{
 pub use recovery::{Absence, AbsentNode, LogEnd, Recovery, SignedLogEnd};
 pub use replication::{Data, DatabaseCopy, DatabaseReport, ReplicaState, Replication, Rows};
 pub use review::EvidenceReview;
-pub use sealing::{PublicSealingKey, SealedSignature};
+pub use sealing::{OrganisationKey, PublicSealingKey, SealedSignature};
 pub use secret::{Recipient, Sealed, SealedSecret};
 pub use site::{Der, Node, NodeStanding, Site};
 pub use succession::{Succession, Voucher};
 pub use suspension::Suspension;
 pub use task::Task;
 pub use user::{KeyOwner, RegisteredKey, RoleBinding, User, UserRole};
+pub(crate) use words::words;
 pub use workload::{Consent, Exception, FailoverAuthority, FenceLevel, Mode, Standby, Workload, WorkloadSpec};
 
 use schemars::JsonSchema;

@@ -1,84 +1,85 @@
-//! The catalogue of services: search, filters, and a page for each offer.
+//! The catalogue of services: search, filters, and a page for each entry.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use serde_json::Value;
-use verbund_model::view::{Kind, Resource};
+use verbund_client::failure::Failure;
+use verbund_client::now;
+use verbund_model::OrgName;
+use verbund_model::catalogue::{LifeCycle, Offer};
+use verbund_model::resource::{Organisation, UserRole};
+use verbund_model::view::Kind;
+use verbund_operations::catalogue::Entry;
+use verbund_operations::catalogue::facts::Known;
 use verbund_operations::yaml::text as yaml;
 use verbund_texts::{local_of, t};
+use verbund_view::{offers, terms};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, Page, Table};
-use crate::parts::{documents, path, search, section};
+use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
+use crate::parts::me::Me;
+use crate::parts::{documents, facts, listing, orders, path, search, section};
 use crate::server::input::Input;
 
-/// The filters in addition to search words: the name in the address, and the German and English names of the field in documents.
-const FILTERS: [(&str, &[&str]); 3] =
-    [("zone", &["zone"]), ("schutzbedarf", &["schutzbedarf"]), ("category", &["kategorie", "category"])];
+/// The name of a filter in the address, its label, and the value of an entry.
+type Filter = (&'static str, fn() -> String, fn(&Entry) -> &str);
+
+const FILTERS: [Filter; 4] = [
+    ("provider", || t!("page-provider"), |entry| entry.provider.as_str()),
+    ("zone", || t!("column-zone"), |entry| &entry.zone),
+    ("schutzbedarf", || t!("column-schutzbedarf"), |entry| &entry.schutzbedarf),
+    ("category", || t!("page-category"), |entry| &entry.category),
+];
 /// The number of characters after which descriptions are cut in the list.
 const SHORT: usize = 160;
 
-/// Returns the text of the first field with one of these names.
-fn field_text<'a>(offer: &'a Resource, names: &[&str]) -> Option<&'a str> {
-    let document = offer.spec["document"].as_object()?;
-    let found = document.iter().find(|(name, _)| names.iter().any(|wanted| name.eq_ignore_ascii_case(wanted)));
-    found.and_then(|(_, value)| value.as_str())
+/// Returns the organisations that are no longer members. Their entries are hidden.
+fn former_members(ui: &WebUi) -> BTreeSet<OrgName> {
+    let all = ui.live.typed::<Organisation>(Kind::Organisation);
+    all.iter().filter(|one| !one.standing.is_member()).map(|one| one.name.clone()).collect()
 }
 
-fn title(offer: &Resource) -> &str {
-    field_text(offer, &["titel", "title", "name", "bezeichnung"]).unwrap_or(&offer.metadata.name)
-}
-
-fn description(offer: &Resource) -> &str {
-    field_text(offer, &["kurzbeschreibung", "beschreibung", "summary", "description"]).unwrap_or_default()
-}
-
-fn provider(offer: &Resource) -> &str {
-    offer.spec["organisation"].as_str().unwrap_or_default()
-}
-
-/// Lists the offers that match the search.
+/// Lists the entries that match the search. Drafts come last.
 pub fn list(ui: &WebUi, input: &Input) -> Page {
-    let mut all = ui.live.every(Kind::CatalogueEntry);
+    let (mut all, hidden) = (ui.live.typed::<Entry>(Kind::CatalogueEntry), former_members(ui));
+    all.retain(|entry| !hidden.contains(&entry.provider));
     let form = form(&all, input);
     let words: Vec<String> = input.get("q").to_lowercase().split_whitespace().map(str::to_owned).collect();
-    all.retain(|offer| {
-        let text = format!("{} {}", offer.metadata.name, offer.spec).to_lowercase();
-        let fits = |(name, fields): &(&str, &[&str])| {
-            let wanted = input.get(name);
-            wanted.is_empty() || field_text(offer, fields) == Some(wanted)
-        };
-        let provider = input.get("provider");
-        words.iter().all(|word| text.contains(word))
-            && FILTERS.iter().all(fits)
-            && (provider.is_empty() || self::provider(offer) == provider)
+    let filters: Vec<_> = FILTERS
+        .iter()
+        .map(|(name, _, value)| (input.get(name), value))
+        .filter(|(wanted, _)| !wanted.is_empty())
+        .collect();
+    all.retain(|entry| {
+        words.iter().all(|word| entry.words.contains(word))
+            && filters.iter().all(|(wanted, value)| value(entry) == *wanted)
     });
-    all.sort_by_cached_key(|offer| title(offer).to_lowercase());
+    all.sort_by_cached_key(|entry| (entry.offer.is_none(), entry.title.to_lowercase()));
     let (count, from) = (all.len(), search::first_row(input));
-    let row = |offer: &Rc<Resource>| {
-        let provider = provider(offer);
+    let row = |entry: &Rc<Entry>| {
+        let state =
+            entry.offer.as_ref().map_or_else(|| t!("page-draft"), |offer| offers::life_cycle(offer.life_cycle(now())));
         vec![
-            Cell::link(title(offer), path("/catalogue", &offer.metadata.name)),
-            shortened(description(offer)).into(),
-            Cell::link(provider, path("/people", provider)),
-            local_of(&offer.metadata.changed).into(),
+            Cell::link(entry.title.as_str(), path("/catalogue", entry.name.as_str())),
+            shortened(&entry.summary).into(),
+            Cell::link(entry.provider.as_str(), path("/people", entry.provider.as_str())),
+            state.into(),
         ]
     };
-    let is_asked = !words.is_empty()
-        || !input.get("provider").is_empty()
-        || FILTERS.iter().any(|(name, _)| !input.get(name).is_empty());
     let table = Table {
         caption: t!("kind-catalogue"),
-        head: vec![t!("page-offer"), t!("page-description"), t!("page-provider"), t!("column-changed")],
+        head: vec![t!("page-offer"), t!("page-description"), t!("page-provider"), t!("column-state")],
         rows: all.iter().skip(from).take(search::ROWS).map(row).collect(),
-        empty: if is_asked { t!("page-nothing-found") } else { t!("page-no-offers") },
+        empty: if words.is_empty() && filters.is_empty() { t!("page-no-offers") } else { t!("page-nothing-found") },
     };
-    let mut blocks = vec![Block::Table(table)];
-    blocks.extend(search::further("/catalogue", input, from, count));
-    let new = Block::Links(vec![Cell::link(t!("page-new-offer"), "/apply")]);
-    let sections = vec![section("list", t!("page-count", count = count), blocks)];
-    Page { title: t!("kind-catalogue"), lead: vec![form, new], sections, ..Page::default() }
+    let blocks = [Block::Table(table)].into_iter().chain(search::further("/catalogue", input, from, count));
+    let mut links = orders::areas("/catalogue");
+    links.extend(
+        Me::of(ui).has(UserRole::CloudServiceAnbieter).then(|| Cell::link(t!("page-new-offer"), "/apply?outline=yes")),
+    );
+    let sections = vec![section("list", t!("page-count", count = count), blocks.collect())];
+    Page { title: t!("kind-catalogue"), lead: vec![Block::Links(links), form], sections, ..Page::default() }
 }
 
 fn shortened(text: &str) -> String {
@@ -88,51 +89,91 @@ fn shortened(text: &str) -> String {
     }
 }
 
-/// Returns the search form. It has a filter for each property in which the offers differ.
-fn form(all: &[Rc<Resource>], input: &Input) -> Block {
-    let line = Field::Line {
-        name: "q",
-        label: t!("page-words"),
-        hint: String::new(),
-        value: input.get("q").to_owned(),
-        required: false,
-    };
-    let mut fields = vec![line];
-    let mut choice = |name: &'static str, label: String, values: BTreeSet<&str>| {
+/// Returns the search form. It has a filter for each property in which the entries differ.
+fn form(all: &[Rc<Entry>], input: &Input) -> Block {
+    let (label, value) = (t!("page-words"), input.get("q").to_owned());
+    let mut fields = vec![Field::Line { name: "q", label, hint: String::new(), value, required: false }];
+    for (name, label, value) in FILTERS {
+        let mut values = BTreeSet::new();
+        values.extend(all.iter().map(|entry| value(entry)).filter(|value| !value.is_empty()));
         if values.len() > 1 || !input.get(name).is_empty() {
-            let each = values.into_iter().map(|value| (value.to_owned(), value.to_owned()));
+            let each = values.into_iter().map(|value| (value.to_owned(), terms::name_or_word(name, value)));
             let options = std::iter::once((String::new(), t!("page-all"))).chain(each).collect();
-            fields.push(Field::Choice { name, label, options, value: input.get(name).to_owned() });
+            fields.push(Field::Choice { name, label: label(), options, value: input.get(name).to_owned() });
         }
-    };
-    choice("provider", t!("page-provider"), all.iter().map(|offer| provider(offer)).collect());
-    for (name, fields) in FILTERS {
-        let label = match name {
-            "zone" => t!("column-zone"),
-            "schutzbedarf" => t!("column-schutzbedarf"),
-            _ => t!("page-category"),
-        };
-        choice(name, label, all.iter().filter_map(|offer| field_text(offer, fields)).collect());
     }
     Block::Form(Form { action: "/catalogue".to_owned(), asks: true, fields, button: t!("page-find"), grave: false })
 }
 
-/// Shows an offer with all fields of its document.
-pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
-    let offer = ui.live.one(Kind::CatalogueEntry, name)?;
-    let document = offer.spec["document"].as_object().cloned().unwrap_or_default();
-    let provider = provider(&offer);
+pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
+    let Some(entry) = ui.live.one_typed::<Entry>(Kind::CatalogueEntry, name) else { return Ok(None) };
+    let mut lead = vec![Block::Links(vec![Cell::link(t!("kind-catalogue"), "/catalogue")])];
+    let is_offered = !former_members(ui).contains(&entry.provider);
+    if !is_offered {
+        lead.push(Block::alert(Tone::Bad, t!("page-provider-gone", provider = entry.provider.as_str())));
+    }
+    let mut sections = if let Some(offer) = &entry.offer {
+        lead.push(Block::Text(offer.summary.clone()));
+        offered(ui, &entry, offer, is_offered).await?
+    } else {
+        lead.push(Block::alert(Tone::Info, t!("page-draft-text")));
+        vec![section("facts", t!("page-facts"), vec![draft(ui, &entry)])]
+    };
+    let mut links = vec![Cell::link(t!("page-as-document"), path("/resources/catalogue", name))];
+    if Me::of(ui).organisation.as_ref() == Some(&entry.provider) {
+        let editing = documents::editing(Kind::CatalogueEntry, name);
+        links.push(Cell::link(t!("page-change-this"), editing.as_str()));
+        links.extend(entry.offer.is_none().then(|| Cell::link(t!("page-make-orderable"), editing + "&outline=yes")));
+    }
+    sections.last_mut().into_iter().for_each(|last| last.blocks.push(Block::Links(links.clone())));
+    Ok(Some(Page { title: entry.title.clone(), lead, sections, ..Page::default() }))
+}
+
+async fn offered(ui: &WebUi, entry: &Entry, offer: &Offer, is_offered: bool) -> Result<Vec<Section>, Failure> {
+    let known = Known::read(&ui.live, Some(&entry.name)).await?.of(entry, offer);
+    let mut plans = vec![Block::Table(listing(t!("offer-plans"), offers::plans(offer)))];
+    if known.life_cycle != LifeCycle::Orderable {
+        plans.push(Block::alert(Tone::Info, t!("page-not-orderable", state = offers::life_cycle(known.life_cycle))));
+    } else if !Me::of(ui).has(UserRole::CloudServiceKunde) {
+        plans.push(Block::Text(t!("page-needs-customer-role")));
+    } else if is_offered {
+        let options =
+            offer.plans.iter().map(|plan| (plan.name.to_string(), format!("{}: {}", plan.name, plan.summary)));
+        let plan =
+            Field::Choice { name: "plan", label: t!("column-plan"), options: options.collect(), value: String::new() };
+        let action = path("/catalogue", entry.name.as_str()) + "/order";
+        plans.push(Block::Form(Form {
+            action,
+            asks: true,
+            fields: vec![plan],
+            button: t!("page-order"),
+            grave: false,
+        }));
+    }
+    let mut service = facts(offers::service(offer, &known));
+    if let Block::Facts(rows) = &mut service {
+        // The log has checked that it is a web address.
+        let link = rows.iter_mut().filter(|(_, value)| value.text == offer.documentation);
+        link.for_each(|(_, value)| value.href = Some(offer.documentation.clone()));
+    }
+    Ok(vec![
+        section("plans", t!("offer-plans"), plans),
+        section("facts", t!("page-facts"), vec![service]),
+        section("level", t!("offer-service-level"), vec![facts(offers::service_level(offer, &known))]),
+        section("provider", t!("page-provider"), vec![facts(offers::provider(offer, &known))]),
+    ])
+}
+
+/// Returns all fields of a draft's document.
+fn draft(ui: &WebUi, entry: &Entry) -> Block {
+    let provider = entry.provider.as_str();
     let mut rows = vec![(t!("page-provider"), Cell::link(provider, path("/people", provider)))];
-    rows.extend(document.iter().map(|(name, value)| (name.clone(), Cell::from(text(value)))));
-    rows.push((t!("column-changed"), local_of(&offer.metadata.changed).into()));
-    let links = vec![
-        Cell::link(t!("page-change-this"), documents::editing(Kind::CatalogueEntry, name)),
-        Cell::link(t!("page-as-document"), path("/resources/catalogue", name)),
-    ];
-    let sections = vec![section("facts", t!("page-facts"), vec![Block::Facts(rows), Block::Links(links)])];
-    let back = Cell::link(t!("kind-catalogue"), "/catalogue");
-    let title = title(&offer).to_owned();
-    Some(Page { title, lead: vec![Block::Links(vec![back])], sections, ..Page::default() })
+    if let Some(resource) = ui.live.one(Kind::CatalogueEntry, entry.name.as_str()) {
+        let fields = resource.spec["document"].as_object().into_iter().flatten();
+        rows.extend(fields.map(|(name, value)| (name.clone(), Cell::from(text(value)))));
+        rows.push((t!("column-changed"), local_of(&resource.metadata.changed).into()));
+    }
+    Block::Facts(rows)
 }
 
 /// Formats a value: texts as they are, lists of texts line by line, everything else as YAML.

@@ -3,12 +3,14 @@
 use std::rc::Rc;
 
 use hyper::body::Bytes;
-use serde_json::Value;
+use serde_json::{Value, json};
 use verbund_client::failure::Failure;
 use verbund_client::say;
+use verbund_model::catalogue::Offer;
 use verbund_model::resource::Cluster;
-use verbund_model::view::{Kind, Resource};
+use verbund_model::view::{API_VERSION, Kind, Resource};
 use verbund_operations::apply::{self, Applied, How, RequestedChanges, SecretsAmong};
+use verbund_operations::catalogue::{self, Entry};
 use verbund_operations::document::Origin;
 use verbund_operations::plan::{Changed, Planned, changed, plan_one};
 use verbund_operations::volumes::{self, Without};
@@ -19,6 +21,7 @@ use verbund_texts::t;
 use crate::WebUi;
 use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
 use crate::pages::new_workload;
+use crate::parts::me::Me;
 use crate::parts::{failed, path, section, terms, workloads};
 use crate::server::charts::Charts;
 use crate::server::input::Input;
@@ -29,7 +32,8 @@ const SHOWN: usize = 40;
 /// Returns the page with the editor, either empty or with the document of a resource.
 pub fn write(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
     let known = input.get("kind").parse().ok().and_then(|kind| ui.live.one(kind, input.get("name")));
-    let text = known.as_deref().map(document).transpose()?.unwrap_or_default();
+    let text = if input.has("outline") { Some(outline(ui, input)) } else { known.as_deref().map(document) };
+    let text = text.transpose()?.unwrap_or_default();
     Ok(Page {
         title: t!("page-apply"),
         lead: vec![Block::Text(t!("page-apply-text"))],
@@ -48,6 +52,15 @@ fn document(resource: &Resource) -> Result<String, Failure> {
         metadata.retain(|name, _| name == "name" || name == "resourceVersion");
     }
     yaml(&value)
+}
+
+/// Returns the document of a service that can be ordered, with the values of a draft if the address names one.
+fn outline(ui: &WebUi, input: &Input) -> Result<String, Failure> {
+    let draft = ui.live.one_typed::<Entry>(Kind::CatalogueEntry, input.get("name"));
+    let document = catalogue::outline(draft.as_deref());
+    let spec = json!({ "organisation": Me::of(ui).organisation, "schemaVersion": Offer::SCHEMA, "document": document });
+    let metadata = json!({ "name": draft.as_ref().map(|draft| &draft.name) });
+    yaml(&json!({ "apiVersion": API_VERSION, "kind": Kind::CatalogueEntry, "metadata": metadata, "spec": spec }))
 }
 
 fn editor(text: String) -> Section {

@@ -13,6 +13,8 @@ pub mod hand_over;
 pub mod logs;
 pub mod moves;
 pub mod new_workload;
+pub mod order_form;
+pub mod orders;
 mod overview;
 pub mod people;
 pub mod proofs;
@@ -22,6 +24,7 @@ mod search;
 pub mod secrets;
 pub mod signing;
 mod sites;
+pub mod statements;
 pub mod tasks;
 pub mod todo;
 mod workload_list;
@@ -90,7 +93,13 @@ pub async fn page(ui: &WebUi, path: &str, input: &Input) -> Result<Option<Page>,
         ["evidence"] => Some(proofs::list(ui)),
         ["evidence", name] => proofs::one(ui, name),
         ["catalogue"] => Some(catalogue::list(ui, input)),
-        ["catalogue", name] => catalogue::one(ui, name),
+        ["catalogue", name] => catalogue::one(ui, name).await?,
+        ["catalogue", name, "order"] => Some(order_form::placing(ui, &name.parse()?, input).await?),
+        ["orders"] => Some(orders::list(ui, input)),
+        ["orders", name] => orders::one(ui, name).await?,
+        ["orders", name, "change"] => order_form::changing(ui, name, input).await?,
+        ["statements"] => Some(statements::list(ui, input)),
+        ["statements", name] => statements::one(ui, name),
         ["accessibility"] => Some(accessibility()),
         _ => None,
     })

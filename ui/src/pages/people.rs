@@ -140,7 +140,7 @@ fn closed(organisation: &str) -> Section {
 
 /// Returns the roles that the organisation can give.
 fn roles_of(organisation: &Organisation) -> Vec<UserRole> {
-    UserRole::ALL.into_iter().filter(|role| can_give(&organisation.roles, *role)).collect()
+    UserRole::ALL.into_iter().filter(|role| can_give(&organisation.roles, *role, verbund_machine::FORMAT)).collect()
 }
 
 /// Describes what a role allows.

@@ -10,12 +10,14 @@ use crate::parts::{path, search, section};
 use crate::server::input::Input;
 
 /// The kinds that have a page of their own, with its path. Their results come first.
-const PAGES: [(Kind, &str); 9] = [
+const PAGES: [(Kind, &str); 11] = [
     (Kind::Workload, "/workloads"),
     (Kind::Site, "/sites"),
     (Kind::Cluster, "/clusters"),
     (Kind::Organisation, "/people"),
     (Kind::CatalogueEntry, "/catalogue"),
+    (Kind::Order, "/orders"),
+    (Kind::Statement, "/statements"),
     (Kind::Evidence, "/evidence"),
     (Kind::Exception, "/exceptions"),
     (Kind::Task, "/tasks"),

@@ -28,6 +28,7 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
         tab(t!("page-overview"), "/", 0),
         tab(t!("page-workloads"), "/workloads", 0),
         tab(t!("page-sites"), "/sites", 0),
+        tab(t!("page-services"), "/catalogue", 0),
         tab(t!("page-waiting"), "/todo", waits),
         tab(t!("page-administration"), "/administration", 0),
     ];
@@ -53,9 +54,10 @@ fn area(path: &str) -> &'static str {
     match path.split(['/', '?']).nth(1).unwrap_or_default() {
         "workloads" | "apply" | "new" => "/workloads",
         "sites" | "clusters" => "/sites",
+        "catalogue" | "orders" | "order-key" | "statements" => "/catalogue",
         "todo" | "changes" | "proposals" | "admissions" | "tasks" => "/todo",
-        "administration" | "people" | "evidence" | "exceptions" | "catalogue" | "exclusion" | "directives"
-        | "coordinators" | "record" | "resources" => "/administration",
+        "administration" | "people" | "evidence" | "exceptions" | "exclusion" | "directives" | "coordinators"
+        | "record" | "resources" => "/administration",
         "" => "/",
         _ => "",
     }

@@ -27,6 +27,10 @@ impl Me {
         Self { organisation: Some(organisation.clone()), roles }
     }
 
+    pub fn has(&self, role: UserRole) -> bool {
+        self.roles.iter().any(|one| one.role == role)
+    }
+
     /// Returns the organisation whose workloads the user may change.
     pub fn runs_workloads_of(&self) -> Option<&OrgName> {
         self.roles.iter().find(|one| runs_workloads(one)).map(|one| &one.organisation)

@@ -11,6 +11,7 @@ pub mod exclusion;
 pub mod frame;
 pub mod health;
 pub mod me;
+pub mod orders;
 pub mod reviews;
 pub mod search;
 pub mod sites;

@@ -1,16 +1,13 @@
 //! The terms of the Rahmenwerk, such as zones and protection needs, in words and in forms.
 
 use verbund_client::failure::Failure;
-use verbund_model::resource::{ClusterSpec, Confidentiality, Placement, Schutzbedarf, Stage, Workload, Zone};
+use verbund_model::resource::{ClusterSpec, Placement, Workload};
 use verbund_texts::t;
+use verbund_view::terms::{described, name};
 
 use crate::html::{Block, Field};
 use crate::parts::facts;
 use crate::server::input::Input;
-
-fn name(kind: &str, word: &impl ToString) -> String {
-    verbund_texts::text(&format!("{kind}-{}", word.to_string()), &[])
-}
 
 /// Describes what a cluster is approved for.
 pub fn approved(spec: &ClusterSpec) -> String {
@@ -27,13 +24,6 @@ pub fn of_workload(workload: &Workload, placement: Option<&Placement>) -> Block 
         *value = described(wanted.zone, wanted.schutzbedarf, wanted.confidentiality, wanted.stage).into();
     }
     block
-}
-
-fn described(zone: Zone, need: Schutzbedarf, data: Confidentiality, stage: Stage) -> String {
-    // The explanation after a colon is meant for forms.
-    let zone = name("zone", &zone).split(':').next().unwrap_or_default().to_owned();
-    let need = t!("page-protection-need", need = name("schutzbedarf", &need));
-    [zone, need, name("confidentiality", &data), name("stage", &stage)].join(" · ")
 }
 
 /// Returns the terms of the Rahmenwerk as options, with their names in the current language.

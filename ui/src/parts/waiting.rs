@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use verbund_model::OrgName;
-use verbund_model::resource::{Action, ChangeKind, ChangeTicket, Proposal};
+use verbund_model::resource::{Action, ChangeKind, ChangeTicket, Proposal, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::status::{Waiting, Waits, is_excluded};
 use verbund_operations::upgrade;
@@ -15,7 +15,7 @@ use crate::html::{Block, Cell, Section, Table, Tone};
 use crate::parts::blocked::{self, Need};
 use crate::parts::me::Me;
 use crate::parts::sites::silences;
-use crate::parts::{decides, path, reviews, section};
+use crate::parts::{decides, heading, path, reviews, section};
 
 /// The open matters, as rows of a table.
 #[derive(Default)]
@@ -47,6 +47,15 @@ impl ToDo {
             for one in waits {
                 all.add(one.mine, Cell::link(what.as_str(), path(page, &one.name)), one.text.clone(), &one.since);
             }
+        }
+        let provides = Me::of(ui).has(UserRole::CloudServiceAnbieter);
+        for (_, one) in &waiting.orders {
+            all.add(
+                provides,
+                Cell::link(t!("kind-orders"), path("/orders", &one.name)),
+                heading(&one.text),
+                &one.since,
+            );
         }
         if let Some(text) = ui.live.formats().as_ref().and_then(upgrade::waits) {
             all.add(decides(ui), Cell::link(t!("status-upgrade"), "/coordinators#upgrade"), text, "-");

@@ -1,8 +1,7 @@
 //! The latest known state of the federation. A watch keeps it up to date, so that pages need not wait for a site.
 
-use std::any::Any;
-use std::cell::{Cell, OnceCell, RefCell};
-use std::collections::BTreeMap;
+use std::cell::{Cell, RefCell};
+use std::ops::Deref;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -17,6 +16,7 @@ use verbund_model::resource::Millis;
 use verbund_model::view::{Change, Kind, Resource};
 use verbund_model::{KeyId, OrgName, SiteName};
 use verbund_operations::lists::{Lists, organisation_of};
+use verbund_operations::mirror::Mirror;
 
 use crate::server::arrivals::Arrivals;
 use crate::server::drills::Drills;
@@ -31,22 +31,6 @@ const DETAILS_INTERVAL: Duration = Duration::from_secs(10);
 /// How long pages are updated frequently after the user has changed something.
 const HURRY_MS: Millis = 30_000;
 
-type Resources = BTreeMap<Kind, BTreeMap<String, CachedResource>>;
-
-/// A resource and its parsed form. It is parsed when a page first needs it, and not again for each page.
-struct CachedResource {
-    resource: Rc<Resource>,
-    typed: OnceCell<Option<Rc<dyn Any>>>,
-}
-
-impl CachedResource {
-    /// Returns `None` if this program cannot parse the resource, for example because the federation runs a newer release.
-    fn typed<T: DeserializeOwned + 'static>(&self) -> Option<Rc<T>> {
-        let read = || from_resource::<T>(&self.resource).ok().map(|value| Rc::new(value) as Rc<dyn Any>);
-        self.typed.get_or_init(read).clone()?.downcast().ok()
-    }
-}
-
 /// The known state of the federation.
 #[derive(Default)]
 pub struct Live {
@@ -54,7 +38,7 @@ pub struct Live {
     me: Option<KeyId>,
     pub drills: Drills,
     pub arrivals: Arrivals,
-    resources: RefCell<Resources>,
+    resources: Mirror,
     last_status: RefCell<Option<Rc<LastStatus>>>,
     /// The latest statuses of the other sites, and when they were requested.
     others: RefCell<(Millis, Vec<Status>)>,
@@ -129,43 +113,11 @@ impl Live {
         self.update_error.borrow().clone()
     }
 
-    /// Returns true once a site has sent its resources.
-    pub fn is_known(&self) -> bool {
-        !self.resources.borrow().is_empty()
-    }
-
-    pub fn one(&self, kind: Kind, name: &str) -> Option<Rc<Resource>> {
-        self.resources.borrow().get(&kind)?.get(name).map(|kept| Rc::clone(&kept.resource))
-    }
-
-    /// Returns a resource, parsed as `T`, the type of its kind.
-    pub fn one_typed<T: DeserializeOwned + 'static>(&self, kind: Kind, name: &str) -> Option<Rc<T>> {
-        self.resources.borrow().get(&kind)?.get(name)?.typed()
-    }
-
-    /// Returns all resources of a kind that can be parsed as `T`, the type of the kind.
-    pub fn typed<T: DeserializeOwned + 'static>(&self, kind: Kind) -> Vec<Rc<T>> {
-        let resources = self.resources.borrow();
-        // Resources of a newer release may be left out here. The pages that list all resources still show them.
-        resources.get(&kind).into_iter().flat_map(BTreeMap::values).filter_map(CachedResource::typed).collect()
-    }
-
-    /// Returns all resources of a kind.
-    pub fn every(&self, kind: Kind) -> Vec<Rc<Resource>> {
-        let resources = self.resources.borrow();
-        resources.get(&kind).into_iter().flat_map(BTreeMap::values).map(|kept| Rc::clone(&kept.resource)).collect()
-    }
-
-    /// Returns all resources of a kind that belong to a workload.
-    pub fn of_workload(&self, kind: Kind, workload: &str) -> Vec<Rc<Resource>> {
-        let mut all = self.every(kind);
-        all.retain(|one| one.spec["workload"] == workload);
-        all
-    }
-
-    /// Returns the number of resources of each kind.
-    pub fn counts(&self) -> BTreeMap<Kind, usize> {
-        self.resources.borrow().iter().map(|(kind, all)| (*kind, all.len())).collect()
+    /// Waits a moment until a resource has this version, so that the next page does not show it as it was before.
+    pub async fn reach(&self, kind: Kind, name: &str, version: u64) {
+        let mut changes = self.changes();
+        let is_there = |_: &u64| self.one(kind, name).is_some_and(|one| one.metadata.resource_version >= version);
+        let _late = tokio::time::timeout(STATUS_INTERVAL, changes.wait_for(is_there)).await;
     }
 
     /// Updates pages frequently for a while.
@@ -200,29 +152,22 @@ impl Live {
 
     async fn watch(&self, client: &Client) {
         loop {
-            let mut first = Some(Resources::new());
-            let each = |item| {
-                match item {
-                    Watched::Resource(resource) => put(first.get_or_insert_default(), *resource),
-                    Watched::Live => {
-                        self.resources.replace(first.take().unwrap_or_default());
-                        self.every(Kind::Placement).iter().for_each(|one| self.see_placement(one, false));
-                        self.changed();
-                    }
-                    Watched::Change(event) => {
-                        let mut resources = self.resources.borrow_mut();
-                        if event.change == Change::Deleted {
-                            let name = &event.resource.metadata.name;
-                            resources.entry(event.resource.kind).or_default().remove(name);
-                        } else {
-                            if event.resource.kind == Kind::Placement {
-                                self.see_placement(&event.resource, true);
-                            }
-                            put(&mut resources, event.resource);
-                        }
-                        drop(resources);
-                        self.changed();
-                    }
+            self.begin_watch();
+            let each = |item: Watched| {
+                let (is_first_state, is_complete) =
+                    (matches!(item, Watched::Resource(_)), matches!(item, Watched::Live));
+                if let Watched::Change(event) = &item
+                    && event.change != Change::Deleted
+                    && event.resource.kind == Kind::Placement
+                {
+                    self.see_placement(&event.resource, true);
+                }
+                self.see(item);
+                if is_complete {
+                    self.every(Kind::Placement).iter().for_each(|one| self.see_placement(one, false));
+                }
+                if !is_first_state {
+                    self.changed();
                 }
                 Ok(true)
             };
@@ -292,12 +237,12 @@ impl Live {
     }
 }
 
-fn put(resources: &mut Resources, resource: Resource) {
-    let (kind, name) = (resource.kind, resource.metadata.name.clone());
-    resources
-        .entry(kind)
-        .or_default()
-        .insert(name, CachedResource { resource: Rc::new(resource), typed: OnceCell::new() });
+impl Deref for Live {
+    type Target = Mirror;
+
+    fn deref(&self) -> &Mirror {
+        &self.resources
+    }
 }
 
 /// Returns a status as it looks after `old` milliseconds without an answer. No node counts as connected, as that is unknown.
@@ -329,10 +274,11 @@ impl Lists for Live {
     }
 
     async fn all_typed<T: DeserializeOwned + 'static>(&self, kind: Kind) -> Result<Vec<Rc<T>>, Failure> {
-        let resources = self.resources.borrow();
-        let all = resources.get(&kind).into_iter().flat_map(BTreeMap::values);
-        // Parses resources again that could not be parsed, to return the reason.
-        all.map(|kept| kept.typed().map_or_else(|| from_resource(&kept.resource).map(Rc::new), Ok)).collect()
+        self.resources.all_typed(kind).await
+    }
+
+    async fn named<T: DeserializeOwned + 'static>(&self, kind: Kind, name: &str) -> Result<Option<Rc<T>>, Failure> {
+        self.resources.named(kind, name).await
     }
 
     async fn own_organisation(&self) -> Option<OrgName> {

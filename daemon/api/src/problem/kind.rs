@@ -109,6 +109,7 @@ problems! {
     /// `If-Match` or `If-None-Match` differs from the envelope.
     PreconditionMismatch, "precondition-mismatch", BAD_REQUEST;
     UnsupportedMediaType, "unsupported-media-type", UNSUPPORTED_MEDIA_TYPE;
+    TooManyRequests, "too-many-requests", TOO_MANY_REQUESTS;
     BodyTimeout, "body-timeout", REQUEST_TIMEOUT;
 }
 

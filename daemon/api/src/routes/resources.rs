@@ -79,9 +79,11 @@ pub fn describe(to: &mut Description) {
     }
 }
 
-/// Returns the name of a kind's schema. Many languages have a built-in type `Exception`, and `Zone` is the zone of a cluster.
+/// Returns the name of a kind's schema. Many languages have a built-in type `Exception`. `Zone` is the zone of a cluster,
+/// `Order` that of a directive, and `Statement` what an author signs.
 fn schema_name(kind: Kind) -> String {
-    if matches!(kind, Kind::Exception | Kind::Zone) { format!("{kind}Resource") } else { kind.to_string() }
+    let is_taken = matches!(kind, Kind::Exception | Kind::Zone | Kind::Order | Kind::Statement);
+    if is_taken { format!("{kind}Resource") } else { kind.to_string() }
 }
 
 /// Converts a plural to Pascal case: `role-bindings` becomes `RoleBindings`.

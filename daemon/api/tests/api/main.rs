@@ -15,6 +15,7 @@ mod machine;
 mod manual;
 mod memory;
 mod model;
+mod ordering;
 mod people;
 mod promised;
 mod reading;

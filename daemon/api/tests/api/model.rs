@@ -13,6 +13,7 @@ use verbund_model::resource::*;
 use verbund_model::view::Kind;
 use verbund_model::*;
 
+use crate::ordering;
 use crate::people::{Person, apply};
 use crate::schemas::{DOCUMENT, assert_resource, assert_valid, named};
 
@@ -387,6 +388,9 @@ fn commands() -> Vec<Command> {
         Command::Apply { resource: WrittenResource::ClusterAddresses(cluster_addresses()) },
         Command::Apply { resource: WrittenResource::SealingKey(sealing_key()) },
         Command::Apply { resource: WrittenResource::SealedSignature(sealed_signature()) },
+        Command::Apply { resource: WrittenResource::OrganisationKey(ordering::organisation_key()) },
+        Command::Order { name: name("w"), step: ordering::steps().remove(0) },
+        Command::CloseMonth {},
         Command::ReportDatabase { cluster: name("c"), workload: name("w"), report: database_reports().remove(0) },
         Command::OpenIncident { name: name("i"), workload: name("w"), reason: "r".into(), customer: Some(name("o")) },
         Command::Invite { key: key.clone(), site: name("s"), organisation: name("o"), expires: 1 },
@@ -742,11 +746,20 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::ClusterAddresses(held(cluster_addresses())));
     objects.push(Object::SealingKey(held(sealing_key())));
     objects.push(Object::SealedSignature(held(sealed_signature())));
+    objects.push(Object::OrganisationKey(held(ordering::organisation_key())));
+    objects.push(Object::CatalogueVersion(held(ordering::catalogue_version())));
+    objects.push(Object::Order(held(ordering::order())));
+    objects.push(Object::Statement(held(ordering::statement())));
     let beside = [None, Some(Hash([3; 32])), None];
     objects.extend(orders().into_iter().zip(beside).map(|both| Object::Directive(held(recorded(both)))));
     for object in objects {
         assert_resource(&serde_json::to_value(object.render()).unwrap());
     }
+}
+
+#[test]
+fn steps_of_orders_match_their_schema() {
+    each_variant("OrderStep", &ordering::steps());
 }
 
 #[test]

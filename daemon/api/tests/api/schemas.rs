@@ -43,7 +43,11 @@ pub fn named(schema: &str) -> Arc<Validator> {
 #[track_caller]
 pub fn assert_resource(value: &Value) {
     let kind = value["kind"].as_str().unwrap();
-    let name = if matches!(kind, "Exception" | "Zone") { format!("{kind}Resource") } else { kind.to_owned() };
+    let name = if matches!(kind, "Exception" | "Zone" | "Order" | "Statement") {
+        format!("{kind}Resource")
+    } else {
+        kind.to_owned()
+    };
     for schema in [name.as_str(), "Resource", "WholeResource"] {
         assert_valid(&named(schema), value);
     }

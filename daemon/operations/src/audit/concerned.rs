@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 use verbund_identity::Directive;
 use verbund_machine::State;
+use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{Action, DatabaseReport, DirectiveSignature, EvidenceSubject, Order, SignedDirective};
 use verbund_model::{ClusterName, Command, Hash, NodeId, SiteName, WorkloadName, WrittenResource};
 
@@ -89,6 +90,7 @@ impl Members<'_> {
     fn field(&mut self, field: &str, text: &str) {
         match field {
             "organisation" | "customer" | "parent" => self.organisation(text),
+            "entry" => self.entry(text),
             "site" => self.site(text),
             "workload" => self.workload(text),
             "cluster" | "to" => self.cluster(text),
@@ -105,10 +107,7 @@ impl Members<'_> {
             _ if kind.ends_with("Site") => self.site(name),
             _ if kind.ends_with("Workload") => self.workload(name),
             _ if kind.ends_with("Cluster") => self.cluster(name),
-            "deleteCatalogueEntry" => {
-                let entry = name.parse().ok().and_then(|name| self.state.catalogue_entry(&name));
-                entry.into_iter().for_each(|entry| self.organisation(entry.value.organisation.as_str()));
-            }
+            "deleteCatalogueEntry" => self.entry(name),
             "deleteEvidence" | "reviewEvidence" => {
                 let evidence = name.parse().ok().and_then(|name| self.state.evidence_named(&name));
                 match evidence.map(|evidence| &evidence.value.subject) {
@@ -120,6 +119,11 @@ impl Members<'_> {
             "approveException" | "endException" => {
                 let exception = name.parse().ok().and_then(|name| self.state.exception(&name));
                 exception.into_iter().for_each(|exception| self.workload(exception.value.workload.as_str()));
+            }
+            "order" => {
+                let order = name.parse().ok().and_then(|name| self.state.order(&name));
+                let parties = order.into_iter().flat_map(|order| [&order.value.customer, &order.value.provider]);
+                parties.for_each(|party| self.organisation(party.as_str()));
             }
             "closeChange" => {
                 let change = name.parse().ok().and_then(|name| self.state.change(&name));
@@ -145,6 +149,12 @@ impl Members<'_> {
         self.found.insert(name.to_owned());
         if let Some(site) = name.parse::<SiteName>().ok().and_then(|name| self.state.site(&name)) {
             self.organisation(site.value.organisation.as_str());
+        }
+    }
+
+    fn entry(&mut self, name: &str) {
+        if let Some(entry) = name.parse().ok().and_then(|name| self.state.catalogue_entry(&name)) {
+            self.organisation(entry.value.organisation.as_str());
         }
     }
 
@@ -189,6 +199,10 @@ pub fn reason(state: &State, said: &Said<'_>) -> Option<String> {
         | C::RequestException { reason, .. }
         | C::EndException { reason, .. }
         | C::OpenIncident { reason, .. }
+        | C::Order {
+            step: OrderStep::Refuse { reason } | OrderStep::Fail { reason } | OrderStep::Terminate { reason },
+            ..
+        }
         | C::ReviewEvidence { reason, .. } => Some(reason),
         C::SetLicenceVeto { veto } => Some(&veto.reason),
         C::Apply { resource: WrittenResource::Suspension(suspension) } => Some(&suspension.reason),
@@ -249,6 +263,7 @@ pub fn is_routine(state: &State, said: &Said<'_>) -> bool {
                     | C::OpenLease { .. }
                     | C::PlanNext { .. }
                     | C::Replan { .. }
+                    | C::CloseMonth {}
                     | C::ReportCrypto { .. }
                     | C::RegisterStart { .. }
                     | C::Observe { .. }

@@ -161,6 +161,11 @@ fn command_told(state: &State, command: &Command) -> String {
         C::Apply { resource: WrittenResource::SealedSignature(sealed) } => {
             t!("did-seal-signature", hash = sealed.draft.short())
         }
+        C::Apply { resource: WrittenResource::OrganisationKey(key) } => {
+            t!("did-order-key", organisation = key.organisation.as_str(), count = key.holders.len())
+        }
+        C::Order { name, step } => t!("did-order", order = name.as_str(), step = crate::order::step_word(step)),
+        C::CloseMonth {} => t!("did-close-month"),
         C::Delete { kind: Kind::Suspension, name } => t!("did-end-suspension", name = name.as_str()),
         C::Delete { kind, name } => t!("did-delete", what = format!("{}/{name}", kind.plural())),
         C::OpenChange { name, workload, .. } => {

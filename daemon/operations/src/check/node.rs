@@ -4,6 +4,7 @@ use verbund_model::view::Kind;
 
 use super::{Finding, Verdict, What, number_of};
 use crate::client::Client;
+use crate::order::{self, Due};
 use crate::status::{EXCLUDED, StatusIssue, assess};
 
 /// Findings from 401 on.
@@ -19,6 +20,8 @@ pub async fn check(client: &Client) -> Vec<Finding> {
     if status.alarms.iter().any(|alarm| alarm.name == EXCLUDED) {
         return all;
     }
+    let drills = order::waiting(client).await.unwrap_or_default().into_iter().filter(|(due, _)| *due == Due::Drill);
+    all.extend(drills.map(|(_, waits)| Finding::new(405, Verdict::Warning, What::Issue(waits.line()))));
     for (number, good) in [(402, What::Quorum), (403, What::Sites), (404, What::Work)] {
         if all.iter().all(|one| one.number != number) {
             all.push(Finding::new(number, Verdict::Ok, good));

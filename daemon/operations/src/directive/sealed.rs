@@ -256,7 +256,7 @@ async fn own_key(client: &Client) -> Result<PublicKey, Failure> {
     Ok(opener.public_key().clone())
 }
 
-async fn opener(client: &Client, create: bool) -> Result<Option<Box<dyn Opener>>, Failure> {
+pub(crate) async fn opener(client: &Client, create: bool) -> Result<Option<Box<dyn Opener>>, Failure> {
     client.author().await?.opener(create).map_err(|error| match error {
         verbund_keys::OpenerError::Key(error) => Failure::internal(error.to_string()),
         verbund_keys::OpenerError::Token(error) => error.into(),

@@ -17,7 +17,7 @@ pub fn doubtful(requested: &RequestedChange) -> Vec<(&'static str, u64, &'static
             ]
         }
         RequestedChange::Cluster { spec, .. } => vec![("spec.price", spec.price.into(), "ct", 100)],
-        RequestedChange::Commands(_) => Vec::new(),
+        RequestedChange::Commands(_) | RequestedChange::Order(..) => Vec::new(),
     };
     let doubtful = numbers.into_iter().filter(|(_, found, _, least)| *found > 0 && found < least);
     doubtful.map(|(field, found, unit, _)| (field, found, unit)).collect()

@@ -1,4 +1,4 @@
-//! Matters that wait for a person's decision: requests for admission, proposals, exceptions, evidence and tasks.
+//! Matters that wait for a person's decision: requests for admission, proposals, exceptions, evidence, tasks and orders.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -15,6 +15,7 @@ use crate::directive::sealed::Draft;
 use crate::directive::{drafted, is_carried_out, overtaken};
 use crate::failure::Failure;
 use crate::lists::Lists;
+use crate::order::Due;
 use crate::proposal::{act, tally};
 use crate::review::{Reviewed, find};
 use crate::{from_resource, t};
@@ -32,6 +33,8 @@ pub struct Waiting {
     /// Evidence that replaces rejected evidence.
     pub evidence: Vec<Waits>,
     pub tasks: Vec<Waits>,
+    /// The work of a provider, one entry for each kind of work.
+    pub orders: Vec<(Due, Waits)>,
     /// The format that can be switched on after an update, with its changes.
     pub upgrade: Option<String>,
 }
@@ -72,6 +75,7 @@ impl Waiting {
             exceptions: exceptions(lists, &federation).await.unwrap_or_default(),
             evidence: evidence(lists, decides).await.unwrap_or_default(),
             tasks: crate::task::open(lists, decides).await.unwrap_or_default(),
+            orders: crate::order::waiting(lists).await.unwrap_or_default(),
             upgrade: None,
         }
     }
@@ -80,7 +84,7 @@ impl Waiting {
     pub fn count(&self) -> usize {
         let all =
             self.sites.iter().chain(&self.proposals).chain(&self.exceptions).chain(&self.evidence).chain(&self.tasks);
-        all.filter(|one| one.mine).count()
+        all.filter(|one| one.mine).count() + self.orders.len()
     }
 }
 

@@ -42,7 +42,7 @@ pub fn judge(
     let is_own = state.cluster(cluster).is_some_and(|cluster| cluster.value.site == *own);
     let placement = state.placement(workload).map(|placement| &placement.value);
     let has_copy = placement.is_some_and(|placement| placement.copies.iter().any(|copy| copy.cluster == *cluster));
-    let organisation = state.workload(workload).map(|workload| &workload.value.organisation);
+    let organisation = state.last_owner(workload);
     let is_there = has_copy || question.is_about_remains();
     let (Some(site), Some(organisation), true, true) = (site, organisation, is_own, is_there) else {
         return Err(Refusal::NotFound { what: phrase::copy_at_cluster_of(workload, cluster, own) });
@@ -51,8 +51,7 @@ pub fn judge(
         state.role_binding(&(home.clone(), user.clone(), role)).map(|binding| binding.value.sites.clone())
     };
     if let Question::Clear(clearing) = question {
-        let command = Command::DeleteWorkload { name: workload.clone() };
-        state.authorise(&by.login.key, &command, now)?;
+        state.authorise_clearing(&by.login.key, workload, now)?;
         return clearable(clearing, cluster, placement, state.replication(workload).map(|held| &held.value));
     }
     let events = matches!(question, Question::Events(_) | Question::Data(_));

@@ -103,7 +103,7 @@ help-update-workload = Andere Organisation für ein Fachverfahren vorschlagen, d
 
 help-more = Optionen aller Befehle: verbund --help
 help_accept = Was verloren gehen darf; die Fehlermeldung nennt den Wert.
-help-accept-data-loss = data-loss: Das Fachverfahren darf letzte Schreibvorgänge verlieren, weil seine alte Kopie noch läuft oder seinem Standby Zeilen fehlen.
+help-accept-data-loss = data-loss: Das Fachverfahren darf letzte Schreibvorgänge verlieren, weil seine alte Kopie noch läuft oder seinem Standby Zeilen fehlen. Bei einer Bestellung: Ihre aufbewahrten Daten werden sofort gelöscht.
 help-accept-quorum-loss = quorum-loss: Das Mitglied ausschließen, obwohl damit das Quorum verloren geht.
 help-accept-empty-volumes = empty-volumes: Das Fachverfahren startet ohne den Inhalt seiner Volumes.
 help-accept-running-node = running-node: Den Knoten ersetzen, obwohl er noch antwortet.

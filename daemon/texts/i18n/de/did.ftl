@@ -87,3 +87,9 @@ did-install = hat die berufenen Koordinatoren in ihr Amt eingesetzt
 did-confirm-anchor = hat den nächsten Vertrauensanker von { $site } bestätigt
 did-report-finding = hat den Befund { $name } über { $site } gemeldet
 did-delete-finding = hat den Befund { $name } gelöscht
+did-order = hat in der Bestellung { $order } einen Schritt getan: { $step }
+did-order-key = { $count ->
+    [one] hat den Bestellschlüssel von { $organisation } mit einem Schlüssel geteilt
+   *[other] hat den Bestellschlüssel von { $organisation } mit { $count } Schlüsseln geteilt
+}
+did-close-month = hat Monatsabrechnungen abgeschlossen

@@ -141,3 +141,4 @@ problem-agent-silent = Der Agent des Clusters { $cluster } hat nicht rechtzeitig
 problem-agent-older = Der Agent des Clusters { $cluster } oder ein Knoten des Standorts { $site } ist zu alt für diese Anfrage. Aktualisieren.
 problem-agent-failed = Der Agent des Clusters { $cluster } kann die Anfrage nicht beantworten: { $reason }
 problem-site-unreachable = Kein Knoten des Standorts { $site } hat geantwortet: { $reason }
+problem-title-too-many-requests = Zu viele Anfragen

@@ -103,7 +103,7 @@ help-update-workload = Propose another organisation for a workload whose owner w
 
 help-more = Options of every command: verbund --help
 help_accept = What may be lost; the error names the value.
-help-accept-data-loss = data-loss: the workload may lose recent writes, because its old copy still runs or its standby lacks rows.
+help-accept-data-loss = data-loss: the workload may lose recent writes, because its old copy still runs or its standby lacks rows. For an order: its retained data is deleted now.
 help-accept-quorum-loss = quorum-loss: exclude the member although the quorum is lost with it.
 help-accept-empty-volumes = empty-volumes: the workload starts without the content of its volumes.
 help-accept-running-node = running-node: replace the node although it still answers.

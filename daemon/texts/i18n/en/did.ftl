@@ -87,3 +87,9 @@ did-install = put the appointed coordinators into office
 did-confirm-anchor = confirmed the next trust anchor of { $site }
 did-report-finding = reported the finding { $name } about { $site }
 did-delete-finding = deleted the finding { $name }
+did-order = took a step in order { $order }: { $step }
+did-order-key = { $count ->
+    [one] shared the order key of { $organisation } with one key
+   *[other] shared the order key of { $organisation } with { $count } keys
+}
+did-close-month = closed monthly statements

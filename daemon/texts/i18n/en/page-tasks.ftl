@@ -6,7 +6,6 @@ page-administration = Administration
 page-area = Area
 page-about-people = Who may do what: people, their roles and keys
 page-about-proofs = Certificates of sites and clusters, and exceptions from rules
-page-about-catalogue = The services that members offer
 page-about-coordinators = Their names and keys, and new log formats
 page-about-exclusion = Exclude a compromised member, and see earlier exclusions
 page-about-record = Who did what, and why

@@ -141,3 +141,4 @@ problem-agent-silent = The agent of cluster { $cluster } did not answer in time.
 problem-agent-older = The agent of cluster { $cluster } or a node of site { $site } is too old for this request. Update it.
 problem-agent-failed = The agent of cluster { $cluster } cannot answer the request: { $reason }
 problem-site-unreachable = No node of site { $site } answered: { $reason }
+problem-title-too-many-requests = Too many requests

@@ -385,3 +385,7 @@ refusal-of-zones = zone { $name }
 refusal-of-cluster-addresses = the addresses of cluster { $name }
 refusal-of-sealing-keys = the sealing key of { $name }
 refusal-of-sealed-signatures = sealed signature { $name }
+refusal-of-organisation-keys = the key of organisation { $name }
+refusal-of-catalogue-versions = catalogue version { $name }
+refusal-of-orders = order { $name }
+refusal-of-statements = monthly statement { $name }

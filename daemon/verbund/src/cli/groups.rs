@@ -10,7 +10,10 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("help-group-look", &["status", "get", "describe", "why", "logs", "audit", "ui"]),
     (
         "help-group-workloads",
-        &["plan", "apply", "delete", "move", "failover", "drill", "secret", "create", "update", "close"],
+        &[
+            "plan", "apply", "delete", "move", "failover", "drill", "secret", "create", "update", "close", "order",
+            "portal",
+        ],
     ),
     (
         "help-group-members",

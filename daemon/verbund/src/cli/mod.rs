@@ -21,6 +21,7 @@ mod groups;
 mod guard;
 mod local;
 mod localise;
+mod order;
 mod placement;
 mod recover;
 mod resource;
@@ -58,6 +59,7 @@ pub use local::{
     KeysCommand, NetworkCommand, Shell,
 };
 pub use localise::{command, setting_id, value_name};
+pub use order::{Declining, Fulfil, OrderCommand, Portal};
 pub use placement::{
     Agreed, ChangeCommand, ClusterCommand, ClusterDrain, ClusterUncordon, ConsentCommand, Drill, EvidenceCommand,
     ExceptionCommand, Failback, Failover, FenceCommand, Files, IncidentCommand, Plan, Relocate, Render, SecretsAmong,
@@ -206,6 +208,9 @@ pub enum Command {
     Change(ChangeCommand),
     #[command(subcommand)]
     Incident(IncidentCommand),
+    #[command(subcommand)]
+    Order(OrderCommand),
+    Portal(Portal),
     #[command(subcommand)]
     Timings(TimingsCommand),
     #[command(subcommand)]

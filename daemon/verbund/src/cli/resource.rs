@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use clap_complete::ArgValueCandidates;
+use verbund_model::local::Month;
 use verbund_model::view::Kind;
 use verbund_model::{OrgName, WorkloadName};
 
@@ -32,6 +33,8 @@ pub struct Filter {
     pub organisation: Option<OrgName>,
     #[arg(long, value_name = "WORKLOAD")]
     pub workload: Option<WorkloadName>,
+    #[arg(long, value_name = "MONTH")]
+    pub month: Option<Month>,
     #[arg(long)]
     pub open: bool,
     #[arg(long)]
@@ -92,6 +95,8 @@ pub struct Delete {
     pub workload: Option<WorkloadName>,
     #[arg(long, value_name = "VERSION")]
     pub resource_version: Option<u64>,
+    #[arg(long)]
+    pub accept_loss: bool,
     #[command(flatten)]
     pub confirm: Confirm,
 }

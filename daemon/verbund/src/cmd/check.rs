@@ -5,7 +5,6 @@ mod explain;
 mod words;
 
 use std::path::Path;
-use std::pin::pin;
 
 use clap::ArgMatches;
 use serde::Serialize;
@@ -43,8 +42,7 @@ pub async fn run(app: &App, check: Check, matches: &ArgMatches) -> Result<Exit, 
     }
     // Output for programs is always in English.
     let lang = if app.output.format() == Format::Table { i18n::lang() } else { Lang::En };
-    let mut work = pin!(all(app, &check, matches));
-    let all = std::future::poll_fn(|context| i18n::within(lang, || work.as_mut().poll(context))).await?;
+    let all = verbund_texts::in_language(|| lang, all(app, &check, matches)).await?;
     let worst = all.iter().map(|one| one.verdict).max().unwrap_or(Verdict::Ok);
     app.output
         .value(&serde_json::json!({ "verdict": worst, "checks": all }), || screen(&all, worst, app.output.paint()))?;

@@ -6,6 +6,7 @@ use serde_json::json;
 use verbund_agent_core::{Clearing, DataObject, Question, WorkloadData};
 use verbund_api::wire::Answers;
 use verbund_model::resource::{CopyPhase, CopyRole, PlacedCopy};
+use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::data::{CopyData, at, left, named, taken};
 use verbund_operations::{asking, database, placing};
@@ -13,7 +14,7 @@ use verbund_texts::listed;
 use verbund_view::Table;
 
 use crate::app::App;
-use crate::client::{Client, say};
+use crate::client::{Client, from_resource, say};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::t;
@@ -89,8 +90,11 @@ fn cells(data: &WorkloadData, has_copy: bool) -> Vec<[String; 4]> {
 /// Deletes the data that a workload left on a cluster when it moved away.
 pub async fn clear(app: &App, workload: &WorkloadName, cluster: &ClusterName, yes: bool) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let described = placing::workload(&client, workload).await?;
-    let replication = database::replication(&client, &described).await?;
+    // A deleted workload may have left data, too.
+    let replication = match client.get(Kind::Workload, workload.as_str()).await? {
+        Some(read) => database::replication(&client, &from_resource(&read.value)?).await?,
+        None => None,
+    };
     let kept = replication.as_ref().and_then(|replication| replication.copies.get(cluster)).filter(|copy| copy.kept);
     let placement = placing::placement(&client, workload).await?;
     let (name, place) = (workload.to_string(), cluster.to_string());

@@ -6,19 +6,21 @@ use std::path::Path;
 use serde_json::json;
 use verbund_client::from_resource;
 use verbund_identity::{AppointmentFile, Directive};
+use verbund_model::catalogue::OrderName;
 use verbund_model::resource::{Admission, Proposal};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{EvidenceName, ExceptionName, Hash, SiteName};
 use verbund_operations::admission;
 use verbund_operations::directive::drafted;
 use verbund_operations::directive::sealed::{self, Draft};
+use verbund_operations::order::Due;
 use verbund_operations::proposal::federation;
 use verbund_operations::status::{Waiting, Waits};
 
 use crate::app::App;
 use crate::cli::{
-    AppointCommand, Approve, CoordinatorCommand, DirectiveCommand, EvidenceCommand, ExceptionCommand, HashPrefix,
-    ProposalCommand, Reject, SiteCommand, Submit,
+    AppointCommand, Approve, CoordinatorCommand, Declining, DirectiveCommand, EvidenceCommand, ExceptionCommand,
+    HashPrefix, OrderCommand, ProposalCommand, Reject, SiteCommand, Submit,
 };
 use crate::client::{Client, read_argument};
 use crate::exit::Exit;
@@ -35,6 +37,7 @@ enum Subject {
     Site(SiteName),
     Exception(ExceptionName),
     Evidence(EvidenceName),
+    Order(OrderName),
 }
 
 impl Subject {
@@ -46,6 +49,7 @@ impl Subject {
             Self::Site(name) => format!("site {name}"),
             Self::Exception(name) => format!("exception {name}"),
             Self::Evidence(name) => format!("evidence {name}"),
+            Self::Order(name) => format!("order {name}"),
         }
     }
 }
@@ -73,14 +77,16 @@ pub async fn approve(app: &App, Approve { what, site, confirm }: Approve) -> Res
         Subject::Evidence(name) => {
             super::evidence::run(app, EvidenceCommand::Accept { name, reason: None, confirm }).await
         }
+        Subject::Order(name) => super::order::run(app, OrderCommand::Approve { name, confirm }).await,
         Subject::Appointment(_) => Err(Failure::usage(t!("approve-appointment"))),
     }
 }
 
 /// Lists what waits for an approval, each with its command. Exits with 8 if some of it waits for this person.
 async fn list(app: &App) -> Result<Exit, Failure> {
-    let Waiting { sites, proposals, exceptions, evidence, .. } = Waiting::read(&*app.client()?).await;
-    let all: Vec<Waits> = sites.into_iter().chain(proposals).chain(exceptions).chain(evidence).collect();
+    let Waiting { sites, proposals, exceptions, evidence, orders, .. } = Waiting::read(&*app.client()?).await;
+    let orders = orders.into_iter().filter(|(due, _)| *due == Due::Approval).map(|(_, waits)| waits);
+    let all: Vec<Waits> = sites.into_iter().chain(proposals).chain(exceptions).chain(evidence).chain(orders).collect();
     let commands: Vec<_> = all.iter().map(|one| json!({ "waits": one.text, "command": one.command })).collect();
     app.output.value(&commands, || match all.as_slice() {
         [] => t!("approve-nothing") + "\n",
@@ -108,6 +114,9 @@ pub async fn reject(app: &App, Reject { what, reason, confirm }: Reject) -> Resu
         }
         Subject::Exception(name) => {
             super::exception::run(app, ExceptionCommand::End { name, reason: reason()?, confirm }).await
+        }
+        Subject::Order(name) => {
+            super::order::run(app, OrderCommand::Reject(Declining { name, reason: reason()?, confirm })).await
         }
         Subject::Evidence(name) => {
             super::evidence::run(app, EvidenceCommand::Reject { name, reason: reason()?, confirm }).await
@@ -175,6 +184,13 @@ async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failur
         && client.get(Kind::Evidence, what).await?.is_some()
     {
         found.push(Subject::Evidence(name));
+    }
+    // An order must not make the name of anything else ambiguous for older scripts.
+    if let Ok(name) = what.parse::<OrderName>()
+        && found.is_empty()
+        && client.get(Kind::Order, what).await.is_ok_and(|order| order.is_some())
+    {
+        found.push(Subject::Order(name));
     }
     if let Some(hash) = hash.filter(|_| found.is_empty()) {
         found.extend(sealed_exclusion(client, hash).await?.map(Subject::Proposal));

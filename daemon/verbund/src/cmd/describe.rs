@@ -70,6 +70,9 @@ async fn one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit,
         let Some(read) = client.get(kind, name).await? else { return Err(missing(client, kind, name).await) };
         read.value
     };
+    if let Some(text) = super::order::show::described(client, &resource).await? {
+        return print(&text).map(|()| Exit::Ok);
+    }
     let mut table = facts(&resource);
     if kind == Kind::Organisation
         && let Some(read) = client.get(Kind::Contact, name).await?

@@ -42,9 +42,11 @@ mod manual_tests;
 pub mod moves;
 mod network;
 mod node;
+mod order;
 mod org;
 pub mod plan;
 mod policy;
+mod portal;
 pub mod progress;
 pub mod proposal;
 mod recover;
@@ -70,6 +72,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ArgMatches;
 pub use guard::{called as called_as_guard, run as guard};
+use verbund_model::view::Kind;
 use verbund_operations::service;
 
 use crate::app::App;
@@ -82,6 +85,9 @@ use crate::t;
 /// Carries out a command. `matches` has the flags that are settings of the configuration.
 pub async fn run(cli: Cli, matches: &ArgMatches) -> Result<Exit, Failure> {
     let app = App::new(cli.global, config::is_source_said(matches));
+    if app.output.is_csv() && !matches!(&cli.command, Command::Get(get) if get.kind == Kind::Statement && !get.watch) {
+        return Err(Failure::usage(t!("output-csv-only")));
+    }
     let written = written(&cli.command);
     let done = carry_out(&app, cli.command, matches).await;
     let handed_over = match written {
@@ -179,6 +185,8 @@ async fn carry_out(app: &App, command: Command, matches: &ArgMatches) -> Result<
         Command::Secret(command) => secret::run(app, command).await,
         Command::Change(command) => ticket::change(app, command).await,
         Command::Incident(command) => ticket::incident(app, command).await,
+        Command::Order(command) => order::run(app, command).await,
+        Command::Portal(portal) => portal::run(app, portal).await,
         Command::Timings(command) => timings::run(app, command).await,
         Command::Upgrade(command) => upgrade::run(app, command).await,
         Command::Audit(command) => audit::run(app, command).await,

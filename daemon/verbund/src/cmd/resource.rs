@@ -8,19 +8,21 @@ use verbund_model::Command;
 use verbund_model::view::{Change as Happened, Kind, Resource};
 use verbund_operations::changes::change;
 use verbund_operations::lists::Lists as _;
+use verbund_operations::order::statement;
 use verbund_operations::placing;
 use verbund_operations::resource::{by_prefix, deletion, is_digest, missing, sort};
 use verbund_operations::silence::Silences;
 
-use super::{directive, evidence, finding, secret, site, ticket, workload};
+use super::{directive, evidence, finding, order, secret, site, ticket, workload};
 use crate::app::App;
 use crate::cli::{
     Delete, DirectiveCommand, EvidenceCommand, Filter, FindingCommand, Get, HashPrefix, IncidentCommand, List,
     SecretCommand, SiteCommand, WorkloadCommand,
 };
-use crate::client::{Change, Client, Read, Watched, say};
+use crate::client::{Change, Client, Read, Watched, now, say};
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::output::Format;
 use crate::t;
 
 pub async fn get(app: &App, get: Get) -> Result<Exit, Failure> {
@@ -67,6 +69,9 @@ async fn fuller_list(app: &App, kind: Kind, filter: &Filter) -> Result<Option<Ex
     if filter.to_rotate && kind != Kind::Secret {
         return Err(Failure::usage(t!("get-filter", option = "--to-rotate", kind = Kind::Secret.plural())));
     }
+    if filter.month.is_some() && kind != Kind::Statement {
+        return Err(Failure::usage(t!("get-filter", option = "--month", kind = Kind::Statement.plural())));
+    }
     let is_wide = app.output.is_wide() && filter.organisation.is_none();
     let exit = match kind {
         Kind::Incident if filter.open => ticket::incident(app, IncidentCommand::List { workload, all: false }).await?,
@@ -86,7 +91,11 @@ async fn fuller_list(app: &App, kind: Kind, filter: &Filter) -> Result<Option<Ex
 /// Keeps only resources that belong to the organisation and workload of the filter.
 async fn keep(client: &Client, resources: &mut Vec<Resource>, filter: &Filter) -> Result<(), Failure> {
     if let Some(workload) = &filter.workload {
-        resources.retain(|one| one.spec["workload"] == workload.as_str() || one.metadata.name == workload.as_str());
+        let is_of = |one: &Resource, field: &str| one.spec[field] == workload.as_str();
+        resources.retain(|one| is_of(one, "workload") || is_of(one, "order") || one.metadata.name == workload.as_str());
+    }
+    if let Some(month) = filter.month {
+        resources.retain(|one| one.spec["month"] == month.to_string());
     }
     let Some(organisation) = &filter.organisation else { return Ok(()) };
     let is_own = |one: &Resource| one.spec["organisation"] == organisation.as_str();
@@ -100,7 +109,10 @@ async fn keep(client: &Client, resources: &mut Vec<Resource>, filter: &Filter) -
     };
     resources.retain(|one| {
         let name = &one.metadata.name;
+        let parties = [&one.spec["customer"], &one.spec["provider"], &one.status["provider"]];
         is_own(one)
+            || (matches!(one.kind, Kind::Order | Kind::Statement)
+                && parties.iter().any(|party| **party == organisation.as_str()))
             || (matches!(one.kind, Kind::Organisation | Kind::Contact) && name == organisation.as_str())
             || (one.kind == Kind::Placement && own.contains(&(Kind::Workload, name.clone())))
             || lies_there(one, Kind::Site, "site")
@@ -131,14 +143,24 @@ async fn print_sorted(
     mut read: Read<Vec<Resource>>,
     field: Option<&str>,
 ) -> Result<Exit, Failure> {
-    note_silence(client, kind, &mut read.value).await;
+    complete(client, kind, &mut read.value).await?;
     field.into_iter().for_each(|field| sort(&mut read.value, field));
-    if read.value.is_empty() && app.output.format() == crate::output::Format::Table {
+    if app.output.is_csv() {
+        return order::show::print_csv(client, &read.value).await.map(|()| Exit::Ok);
+    }
+    if read.value.is_empty() && app.output.format() == Format::Table {
         say(&t!("resource-empty", kind = kind.plural()));
         return Ok(Exit::Ok);
     }
     app.output.resources(&read.value, read.index)?;
     Ok(Exit::Ok)
+}
+
+/// Adds to resources what the state does not record.
+async fn complete(client: &Client, kind: Kind, resources: &mut [Resource]) -> Result<(), Failure> {
+    note_silence(client, kind, resources).await;
+    let now = now();
+    resources.iter_mut().filter(|_| kind == Kind::Statement).try_for_each(|one| statement::refresh(one, now))
 }
 
 /// Marks sites, clusters, workloads and placements that do not answer. The state contains only their last report.
@@ -158,7 +180,12 @@ pub async fn print_one(app: &App, client: &Client, kind: Kind, name: &str) -> Re
     let Some(mut read) = client.get(kind, name).await? else {
         return Err(missing(client, kind, name).await);
     };
-    note_silence(client, kind, std::slice::from_mut(&mut read.value)).await;
+    complete(client, kind, std::slice::from_mut(&mut read.value)).await?;
+    match app.output.format() {
+        Format::Csv => return order::show::print_csv(client, &[read.value]).await.map(|()| Exit::Ok),
+        Format::Json | Format::Yaml if kind == Kind::Order => order::show::unseal(client, &mut read.value).await?,
+        _ => {}
+    }
     app.output.resource(&read.value)?;
     Ok(Exit::Ok)
 }
@@ -193,6 +220,9 @@ async fn follow(app: &App, client: &Client, kind: Kind, name: Option<&str>) -> R
 
 pub async fn delete(app: &App, delete: Delete) -> Result<Exit, Failure> {
     let client = app.client()?;
+    if delete.kind == Kind::Order {
+        return order::delete(app, &client, delete).await;
+    }
     let owner = Filter { organisation: delete.organisation, workload: delete.workload, ..Filter::default() };
     let name = if is_digest(delete.kind) {
         let prefix: HashPrefix = delete.name.parse().map_err(Failure::usage)?;

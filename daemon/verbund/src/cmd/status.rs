@@ -111,6 +111,7 @@ fn waits(waiting: &Waiting) -> Table {
     some(|| t!("status-exception"), &waiting.exceptions, |count| t!("status-exceptions-more", count = count));
     some(|| t!("status-evidence"), &waiting.evidence, |count| t!("status-evidence-more", count = count));
     some(|| t!("status-task"), &waiting.tasks, |count| t!("status-tasks-more", count = count));
+    waiting.orders.iter().for_each(|(_, one)| table.row(vec![t!("kind-orders"), one.line()]));
     waiting.upgrade.iter().for_each(|text| table.row(vec![t!("status-upgrade"), text.clone()]));
     table
 }

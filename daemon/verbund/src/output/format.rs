@@ -11,4 +11,6 @@ pub enum Format {
     Yaml,
     /// `kind/name`, one a line.
     Name,
+    /// FOCUS 1.2, for statements.
+    Csv,
 }

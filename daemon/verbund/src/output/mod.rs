@@ -49,6 +49,11 @@ impl Output {
     }
 
     #[must_use]
+    pub fn is_csv(&self) -> bool {
+        self.format == Format::Csv
+    }
+
+    #[must_use]
     pub const fn paint(&self) -> Paint {
         self.paint
     }
@@ -56,7 +61,7 @@ impl Output {
     /// Prints one resource.
     pub fn resource(&self, resource: &Resource) -> Result<(), Failure> {
         match self.format {
-            Format::Table | Format::Wide => print(&of_resources(std::slice::from_ref(resource)).render()),
+            Format::Table | Format::Wide | Format::Csv => print(&of_resources(std::slice::from_ref(resource)).render()),
             Format::Name => print(&format!("{}\n", name(resource))),
             Format::Json | Format::Yaml => self.structured(resource),
         }
@@ -65,7 +70,7 @@ impl Output {
     /// Prints resources of one or several kinds.
     pub fn resources(&self, resources: &[Resource], index: u64) -> Result<(), Failure> {
         match self.format {
-            Format::Table | Format::Wide => print(&of_resources(resources).render()),
+            Format::Table | Format::Wide | Format::Csv => print(&of_resources(resources).render()),
             Format::Name => print(&resources.iter().map(|r| name(r) + "\n").collect::<String>()),
             Format::Json | Format::Yaml => self.structured(&serde_json::json!({
                 "apiVersion": API_VERSION,
@@ -79,7 +84,7 @@ impl Output {
     /// Prints any value: as text, also with `-o name`, or as JSON or YAML.
     pub fn value<T: Serialize>(&self, value: &T, text: impl FnOnce() -> String) -> Result<(), Failure> {
         match self.format {
-            Format::Table | Format::Wide | Format::Name => print(&text()),
+            Format::Table | Format::Wide | Format::Csv | Format::Name => print(&text()),
             Format::Json | Format::Yaml => self.structured(value),
         }
     }
@@ -87,7 +92,7 @@ impl Output {
     /// Prints one item of a stream: a line of JSON, a YAML document, or the text.
     pub fn item<T: Serialize>(&self, value: &T, text: impl FnOnce() -> String) -> Result<(), Failure> {
         match self.format {
-            Format::Table | Format::Wide | Format::Name => print(&text()),
+            Format::Table | Format::Wide | Format::Csv | Format::Name => print(&text()),
             Format::Json => print(&format!("{}\n", serde_json::to_string(value).map_err(Failure::internal)?)),
             Format::Yaml => print(&format!("---\n{}", yaml(value)?)),
         }

@@ -1,13 +1,11 @@
-//! The changes that an exclusion makes in the state: standing, nodes, keys, invitations, offerings, and the places of
+//! The changes that an exclusion makes in the state: standing, nodes, keys, invitations, offerings, orders, and the places of
 //! workloads.
 
 use std::collections::BTreeSet;
 use verbund_model::phrase::{self};
 
 use verbund_identity::directive::Distrust;
-use verbund_model::resource::{
-    CatalogueEntry, Cause, Invitation, InvitationUse, NodeStanding, Organisation, Site, Standing,
-};
+use verbund_model::resource::{Cause, Invitation, InvitationUse, NodeStanding, Organisation, Site, Standing};
 use verbund_model::{CatalogueName, Hash, KeyId, Refusal, SiteName, WorkloadName};
 use verbund_planner::{BATCH, excluded};
 
@@ -62,6 +60,7 @@ impl CommandContext<'_> {
         reach.keys.iter().for_each(|key| self.revoke(key));
         self.take_invitations_back(reach);
         self.take_offerings_down(reach);
+        self.end_orders_of(&reach.organisations);
         reach.sites.iter().for_each(|site| self.drop_findings(site));
     }
 
@@ -93,7 +92,7 @@ impl CommandContext<'_> {
     /// clients that watch the catalogue see that they are gone.
     fn take_offerings_down(&mut self, reach: &Distrust) {
         let gone: Vec<CatalogueName> = self.state.offerings_of(&reach.organisations).cloned().collect();
-        gone.iter().for_each(|name| self.delete::<CatalogueEntry>(name));
+        gone.iter().for_each(|name| self.remove_entry(name));
     }
 
     /// Plans the first batch of workloads that ran at excluded sites, the most urgent first. The rest is due work. This

@@ -15,8 +15,12 @@ const SHOWN: usize = 80;
 
 /// Returns the refusal for a field with a text of the wrong form.
 pub(super) fn wrong(field: &str, found: &str, allowed: Phrase) -> Refusal {
-    let found: String = found.chars().take(SHOWN).map(|c| if c.is_control() { '?' } else { c }).collect();
-    invalid(field, phrase::wanted(found, allowed))
+    invalid(field, phrase::wanted(shown(found), allowed))
+}
+
+/// Returns the beginning of an invalid text, without control characters.
+pub(super) fn shown(text: &str) -> String {
+    text.chars().take(SHOWN).map(|c| if c.is_control() { '?' } else { c }).collect()
 }
 
 /// Checks free text: at most [`MAX_TEXT`] characters, no control characters except line breaks, and not empty if `needed`.

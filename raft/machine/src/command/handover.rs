@@ -27,7 +27,7 @@ impl CommandContext<'_> {
         }
         let roles = &self.existing::<Organisation>(to)?.value.roles;
         self.state.check_organisation(to)?;
-        if !can_give(roles, UserRole::Softwarebetreiber) {
+        if !can_give(roles, UserRole::Softwarebetreiber, self.state.format()) {
             return Err(invalid(
                 "action.handOverWorkload.organisation",
                 phrase::cannot_give_role(to, UserRole::Softwarebetreiber),
@@ -76,10 +76,11 @@ impl CommandContext<'_> {
         approvals.iter().find(may_run).copied()
     }
 
-    /// Gives the workload, with its changes and incidents, to another organisation. Everything was checked before.
+    /// Gives the workload, with its order, changes and incidents, to another organisation. Everything was checked before.
     pub(crate) fn hand_over(&mut self, name: &WorkloadName, to: &OrgName) {
         let Ok(workload) = self.living(name).cloned() else { return };
         self.put(Workload { organisation: to.clone(), ..workload });
+        self.hand_order_over(name, to);
         for change in self.state.index.changes.of(name) {
             if let Some(change) = self.state.find::<ChangeTicket>(&change).map(|found| found.value.clone()) {
                 self.put(ChangeTicket { organisation: to.clone(), ..change });

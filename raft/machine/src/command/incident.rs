@@ -19,6 +19,8 @@ use crate::reason::IncidentReason;
 
 /// The prefix of the names that the federation gives to incidents.
 pub(super) const INCIDENT: &str = "inc-";
+/// The cluster in the incident of an order that has no copy.
+const NOWHERE: &str = "nowhere";
 
 impl CommandContext<'_> {
     /// A person closes an incident, because it is over or noted.
@@ -32,7 +34,7 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Opens an incident that a person reports.
+    /// Opens an incident that a person reports about a workload or an order.
     pub(crate) fn report_incident(
         &mut self,
         name: &TicketName,
@@ -40,11 +42,14 @@ impl CommandContext<'_> {
         reason: &str,
         customer: Option<&OrgName>,
     ) -> Decision {
-        let found = self.living(workload)?;
-        if let Some(customer) = customer.filter(|customer| found.customer.as_ref() != Some(*customer)) {
+        let order = self.state.open_order(workload);
+        let (organisation, served) = match order {
+            Some(order) => (order.provider.clone(), Some(&order.customer)),
+            None => self.living(workload).map(|found| (found.organisation.clone(), found.customer.as_ref()))?,
+        };
+        if let Some(customer) = customer.filter(|customer| served != Some(*customer)) {
             return Err(conflict(phrase::not_customer(customer, workload)));
         }
-        let organisation = found.organisation.clone();
         self.absent::<Incident>(name)?;
         given_name(name)?;
         form::text("reason", reason, true)?;
@@ -57,8 +62,13 @@ impl CommandContext<'_> {
             let serving = placement.copies.iter().find(|copy| copy.role != CopyRole::Standby);
             serving.map(|copy| &copy.cluster).or(placement.home.as_ref())
         });
-        let cluster = serving.ok_or_else(|| conflict(phrase::runs_nowhere(workload)))?.clone();
+        let is_order = order.is_some();
+        let nowhere = || ClusterName::new(NOWHERE).ok().filter(|_| is_order);
+        let cluster = serving.cloned().or_else(nowhere).ok_or_else(|| conflict(phrase::runs_nowhere(workload)))?;
         let reason = self.state.kept(&IncidentReason::Reported { report: reason.to_owned() });
+        if is_order {
+            self.forget_incidents(workload);
+        }
         let (name, workload) = (name.clone(), workload.clone());
         self.put(Incident { name, workload, organisation, cluster, reason, awaits: None, resolved: false });
         Ok(self.changed())

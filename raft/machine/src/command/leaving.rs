@@ -104,11 +104,14 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Fails while the organisation has workloads, or members below it.
+    /// Fails while the organisation has workloads, orders, or members below it.
     fn check_no_ties(&self, organisation: &OrgName) -> Result<(), Refusal> {
         let workloads = self.state.index.counts_of(organisation).workloads;
         if workloads > 0 {
             return Err(conflict(phrase::workloads_left(workloads, organisation)));
+        }
+        if self.state.index.orders.open.count(organisation) > 0 {
+            return Err(conflict(phrase::orders_left(organisation)));
         }
         let below = |other: &&crate::Held<Organisation>| {
             other.value.parent.as_ref() == Some(organisation) && other.value.standing.is_member()

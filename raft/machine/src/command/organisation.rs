@@ -116,7 +116,8 @@ impl CommandContext<'_> {
     /// Fails if something needs a role that would be removed.
     fn check_unused(&self, organisation: &Organisation, roles: &BTreeSet<OrgRole>) -> Result<(), Refusal> {
         let name = &organisation.name;
-        let goes = |role: UserRole| can_give(&organisation.roles, role) && !can_give(roles, role);
+        let format = self.state.format();
+        let goes = |role: UserRole| can_give(&organisation.roles, role, format) && !can_give(roles, role, format);
         let below = |one: &&crate::Held<Organisation>| {
             one.value.parent.as_ref() == Some(name)
                 && one.value.standing.is_member()

@@ -1,15 +1,16 @@
-//! Sealing keys of coordinators, and sealed signatures of exclusions.
+//! Sealing keys of people and organisations, and sealed signatures of exclusions.
 //!
 //! The log only carries these signatures from one coordinator to the next, and cannot check them. They have no effect
 //! here: the last signer submits the directive, which proves itself.
 
-use verbund_identity::key_id;
-use verbund_model::resource::{PublicSealingKey, SealedSignature};
+use verbund_model::resource::{KeyOwner, OrganisationKey, PublicSealingKey, Recipient, SealedSignature, UserRole};
 use verbund_model::{Algorithm, Hash, KeyId, Refusal, phrase};
 
-use crate::authority::Needed;
+use crate::authority::{Needed, Scope};
 use crate::command_context::{CommandContext, check_key, conflict, invalid, within};
-use crate::limits::{MAX_COORDINATOR_NAMES, MAX_COORDINATORS, MAX_SEALED_DRAFT_BYTES, MAX_SEALED_SIGNATURES};
+use crate::limits::{
+    MAX_COORDINATORS, MAX_FORMER_KEY_BYTES, MAX_HOLDERS, MAX_SEALED_DRAFT_BYTES, MAX_SEALED_SIGNATURES,
+};
 use crate::state::State;
 use crate::written::Written;
 
@@ -17,11 +18,12 @@ use crate::written::Written;
 const SEALED_KEY: usize = 97 + 48 + 16;
 
 impl Written for PublicSealingKey {
-    const MAX_COUNT: u64 = MAX_COORDINATOR_NAMES;
+    /// Each registered key has at most one. A common limit would let one organisation lock the coordinators out.
+    const MAX_COUNT: u64 = u64::MAX;
 
     /// A lapsed key still counts for exclusions.
     fn writer<'a>(&'a self, _: &'a State) -> Needed<'a> {
-        Needed::AnyCoordinator
+        Needed::Person
     }
 
     fn check(&self, _before: Option<&Self>, context: &CommandContext<'_>) -> Result<(), Refusal> {
@@ -29,11 +31,46 @@ impl Written for PublicSealingKey {
         check_key("key", &self.key, &[Algorithm::P384])
     }
 
-    /// Any coordinator may delete the key of a former coordinator.
+    /// Any coordinator may delete the sealing key that belongs to a revoked key.
     fn check_deletion(&self, context: &CommandContext<'_>) -> Result<(), Refusal> {
-        let keys = &context.federation().coordinators.keys;
-        if keys.iter().any(|key| key_id(key) == self.holder) { context.own(&self.holder) } else { Ok(()) }
+        let is_revoked = context.state.key(&self.holder).is_none_or(|key| key.value.revoked);
+        if is_revoked && context.author.owner == KeyOwner::Coordinator { Ok(()) } else { context.own(&self.holder) }
     }
+}
+
+impl Written for OrganisationKey {
+    /// Each organisation has at most one.
+    const MAX_COUNT: u64 = u64::MAX;
+
+    fn writer<'a>(&'a self, _: &'a State) -> Needed<'a> {
+        Needed::Role(UserRole::Administrator, Scope::Organisation(&self.organisation))
+    }
+
+    fn check(&self, _before: Option<&Self>, context: &CommandContext<'_>) -> Result<(), Refusal> {
+        check_key("key", &self.key, &[Algorithm::P384])?;
+        within(|| phrase::ciphertext_bytes("former"), self.former.0.len() as u64, MAX_FORMER_KEY_BYTES)?;
+        within(|| phrase::number_of("holders"), self.holders.len() as u64, MAX_HOLDERS)?;
+        check_sealed_keys("holders", self.holders.values())?;
+        let is_own = |key: &KeyId| context.state.user_of(key).is_some_and(|(of, _)| of == self.organisation);
+        match self.holders.keys().find(|key| !is_own(key)) {
+            Some(key) => Err(invalid("holders", phrase::holder_of_organisation(key, &self.organisation))),
+            None => Ok(()),
+        }
+    }
+
+    /// Without the key, nobody could read or deliver the orders.
+    fn check_deletion(&self, context: &CommandContext<'_>) -> Result<(), Refusal> {
+        match context.state.index.orders.open.count(&self.organisation) {
+            0 => Ok(()),
+            _ => Err(conflict(phrase::orders_left(&self.organisation))),
+        }
+    }
+}
+
+/// Fails unless each recipient has a sealed private key of the right length.
+pub(super) fn check_sealed_keys<'a>(field: &str, mut all: impl Iterator<Item = &'a Recipient>) -> Result<(), Refusal> {
+    let odd = all.find(|one| one.sealed.0.len() != SEALED_KEY);
+    odd.map_or(Ok(()), |odd| Err(invalid(field, phrase::other_bytes(odd.sealed.0.len(), SEALED_KEY))))
 }
 
 impl Written for SealedSignature {
@@ -51,9 +88,7 @@ impl Written for SealedSignature {
         }
         within(|| phrase::ciphertext_bytes("ciphertext"), self.ciphertext.0.len() as u64, MAX_SEALED_DRAFT_BYTES)?;
         within(|| phrase::number_of("recipients"), self.recipients.len() as u64, MAX_COORDINATORS)?;
-        if let Some(odd) = self.recipients.values().find(|one| one.sealed.0.len() != SEALED_KEY) {
-            return Err(invalid("recipients", phrase::other_bytes(odd.sealed.0.len(), SEALED_KEY)));
-        }
+        check_sealed_keys("recipients", self.recipients.values())?;
         let all = context.state.sealed_signatures().map(|held| &held.value);
         let own = all.filter(|one| one.signer == self.signer && one.name != self.name);
         let waiting = own.filter(|one| !context.is_void_signature(one)).count() as u64;

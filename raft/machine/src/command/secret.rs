@@ -128,8 +128,7 @@ pub(super) fn check_sealed(sealed: &Sealed) -> Result<(), Refusal> {
         return Err(invalid("sealed.keys", phrase::at_least_one()));
     }
     if let Some(wrong) = sealed.keys.iter().find(|key| !is_data_key(key)) {
-        let shown: String = wrong.chars().take(80).map(|c| if c.is_control() { '?' } else { c }).collect();
-        return Err(invalid("sealed.keys", phrase::bad_secret_key(shown)));
+        return Err(invalid("sealed.keys", phrase::bad_secret_key(super::form::shown(wrong))));
     }
     if sealed.ciphertext.0.len() < LEAST_CIPHERTEXT {
         return Err(invalid("sealed.ciphertext", phrase::too_few_bytes(sealed.ciphertext.0.len(), LEAST_CIPHERTEXT)));

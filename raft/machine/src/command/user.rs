@@ -96,7 +96,7 @@ impl CommandContext<'_> {
     ) -> Decision {
         self.existing::<User>(&(organisation.clone(), user.clone()))?;
         let roles = &self.existing::<Organisation>(organisation)?.value.roles;
-        if !can_give(roles, role) {
+        if !can_give(roles, role, self.state.format()) {
             let name = role.as_str();
             return Err(invalid("role", phrase::cannot_give_role(organisation, name)));
         }

@@ -5,16 +5,17 @@ use verbund_model::resource::{
     Cause, ChangeTicket, Consent, CopyRole, Exception, FenceLevel, Incident, LicenceVeto, Millis, Mode, Organisation,
     Placement, Replication, SealedSecret, Workload,
 };
-use verbund_model::{Accepted, Hash, Refusal, TicketName, WorkloadName};
+use verbund_model::{Accepted, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
 
 use super::planning::sound_plan;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
+use crate::format::LAST_OWNERS;
 use crate::limits::MAX_WORKLOADS;
 use crate::plans::plan_hash;
 use crate::reason::Purpose;
 use crate::state::State;
-use crate::tables::LastEpoch;
+use crate::tables::{LastEpoch, LastOwner};
 
 impl CommandContext<'_> {
     pub(crate) fn apply_workload(
@@ -50,6 +51,7 @@ impl CommandContext<'_> {
         if new_database {
             self.delete::<Replication>(name);
         }
+        self.state.ordered_consent(name).into_iter().for_each(|consent| self.put(consent));
         self.put(workload);
         self.put_ticket(ticket);
         if plan.changed {
@@ -82,9 +84,10 @@ impl CommandContext<'_> {
 
     /// Deletes a workload that is marked for deletion, with everything about it, once no copy is left.
     pub(crate) fn forget_if_stopped(&mut self, name: &WorkloadName) {
-        if !self.state.find::<Workload>(name).is_some_and(|workload| workload.value.deleting) {
+        let Some(workload) = self.state.find::<Workload>(name).filter(|workload| workload.value.deleting) else {
             return;
-        }
+        };
+        let owner = LastOwner(workload.value.organisation.clone());
         if let Some(placement) = self.state.find::<Placement>(name).map(|found| &found.value) {
             if !placement.copies.is_empty() {
                 return;
@@ -110,10 +113,21 @@ impl CommandContext<'_> {
             self.delete::<ChangeTicket>(&change);
         }
         self.delete::<Workload>(name);
+        if self.state.format() >= LAST_OWNERS {
+            self.state.tables.last_owners.put(name.clone(), owner);
+        }
+        self.close_orphaned_order(name);
     }
 }
 
 impl State {
+    /// Returns the organisation of a workload, also after the workload was deleted.
+    #[must_use]
+    pub fn last_owner(&self, name: &WorkloadName) -> Option<&OrgName> {
+        let present = self.workload(name).map(|workload| &workload.value.organisation);
+        present.or_else(|| self.tables.last_owners.get(name).map(|owner| &owner.0))
+    }
+
     /// Checks whether a workload may be applied, but not whether it fits anywhere. Fails with the first problem.
     pub(crate) fn check_applied(&self, workload: &Workload) -> Result<(), Refusal> {
         match self.find::<Workload>(&workload.name) {
@@ -133,6 +147,7 @@ impl State {
             return Err(invalid("customer", phrase::no_organisation(customer)));
         }
         self.check_workload(&workload.name, &workload.spec)?;
+        self.check_ordered(workload)?;
         self.check_names(workload)
     }
 
@@ -166,6 +181,7 @@ impl State {
             inventory.remove_replication(&workload.name);
         }
         inventory.put_workload(workload);
+        self.ordered_consent(&workload.name).iter().for_each(|consent| inventory.put_consent(consent));
         if let Some(LastEpoch(epoch)) = self.tables.last_epochs.get(&workload.name)
             && inventory.placement(&workload.name).is_none()
         {

@@ -1,4 +1,4 @@
-//! Sealing keys of coordinators, and sealed signatures of exclusions.
+//! Sealing keys of people, and sealed signatures of exclusions.
 
 use verbund_machine::limits::{MAX_COORDINATORS, MAX_SEALED_DRAFT_BYTES, MAX_SEALED_SIGNATURES};
 use verbund_model::resource::{Der, PublicSealingKey, Recipient, SealedSignature};
@@ -46,7 +46,10 @@ fn only_its_holder_writes_a_sealing_key() {
     let (mut country, first, second) = country();
     let (ada, key) = (country.ada(), Signer::real384(9).key);
     refused(&mut country, &second, register(&first, key.clone()), "their own");
-    refused(&mut country, &ada, register(&ada, key.clone()), "a coordinator");
+    refused(&mut country, &ada, register(&first, key.clone()), "their own");
+    country.f.act(&ada, register(&ada, key.clone()));
+    let node = country.node(0);
+    refused(&mut country, &node, register(&node, key.clone()), "a user");
     refused(&mut country, &first, register(&first, Signer::real256(9).key), "384");
     country.f.act(&first, register(&first, key));
     let delete = Command::Delete { kind: Kind::SealingKey, name: first.id.to_string() };

@@ -1,6 +1,7 @@
 //! Resources and events as people see them.
 
 use serde_json::json;
+use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
     Consent, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, LicenceVeto, Mode, UserRole,
 };
@@ -9,6 +10,7 @@ use verbund_model::{Command, Outcome};
 
 use crate::country::{Country, apply, ended, spec, unreachable};
 use crate::federation::Federation;
+use crate::market::Market;
 use crate::support::build::{document, entry, name, signed};
 
 /// Returns a country with at least one resource of every kind.
@@ -83,8 +85,13 @@ fn of_everything() -> Country {
     country.f.act(&first, crate::reasons::named(first.id, "Leitstelle"));
     country.f.act(&first, crate::sealing::register(&first, second.key.clone()));
     country.f.act(&first, crate::sealing::apply(crate::sealing::signature(&country, &first, 1)));
-    crate::appointments::appoint_one(&mut country.f);
-    country
+    let mut market = Market::on(country);
+    market.step(market.placing("s", &[]));
+    market.step(OrderStep::SetAccess { access: market.sealed(&["kost", "b"]) });
+    market.step(OrderStep::Provided {});
+    market.provide(Command::DeleteCatalogueEntry { name: name("postgresql") });
+    crate::appointments::appoint_one(&mut market.country.f);
+    market.country
 }
 
 #[test]

@@ -146,3 +146,12 @@ name! {
     /// The name of a change or an incident.
     TicketName, "the ticket's name", 80
 }
+name! {
+    /// The name of a plan, unique within its catalogue entry.
+    PlanName, "the plan's name", 40
+}
+name! {
+    /// The unit of a price. The federation measures `once`, `month`, `cpu-hour`, `memory-gib-hour` and
+    /// `storage-gib-hour`. The provider reports any other unit.
+    UnitName, "the unit", 40
+}

@@ -108,3 +108,24 @@ fn largest_time_does_not_overflow() {
         let _ = (instant(day, TimeOfDay::END), instant(u64::MAX, TimeOfDay::END), text(time), Weekday::of(day));
     }
 }
+
+#[test]
+fn months_with_a_change_of_clocks_differ_by_an_hour() {
+    let hours = |text: &str| {
+        let month: Month = text.parse().unwrap();
+        assert_eq!(
+            (Month::of(month.start()), Month::of(month.end() - 1), month.to_string()),
+            (month, month, text.into())
+        );
+        (month.end() - month.start()) / HOUR
+    };
+    assert_eq!(["2027-01", "2027-03", "2027-10", "2027-12"].map(hours), [744, 743, 745, 744]);
+    assert!(["2027-13", "2027-1", "2027-01-01", "1995-12", ""].iter().all(|text| text.parse::<Month>().is_err()));
+}
+
+#[test]
+fn term_ends_with_a_month_that_is_too_short() {
+    let noon = |date: &str| midnight(date.parse::<Date>().unwrap().day) + 12 * HOUR;
+    assert_eq!(text(months_later(noon("2027-01-11"), 3)), "2027-04-11 00:00 +02:00");
+    assert_eq!(text(months_later(noon("2027-01-31"), 1)), "2027-03-01 00:00 +01:00");
+}

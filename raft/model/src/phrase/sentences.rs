@@ -208,7 +208,7 @@ sentences! {
     notice_runs() "the notice of this appointment is not over, or too few want it";
     nobody_may_suspend(need, member) "fewer than {need} coordinators live: until there are new ones, nobody suspends {member}";
     own_name_only() "a coordinator's name is said by whoever has the key";
-    own_sealing_only() "coordinators can only write and delete their own sealing keys and signatures";
+    own_sealing_only() "authors can only write and delete their own sealing keys and signatures";
     sealed_draft_void() "another directive has this number, or the coordinators have changed; draft the exclusion again";
     sealed_signatures_of_coordinator() "the coordinator's number of sealed signatures";
     proposal_void(made, current) "the proposal is void: it was made under coordinator set {made}, and {current} is in force";
@@ -490,4 +490,38 @@ sentences! {
     protected_by_data() "Level data protects: the data store refuses older epochs, also from a hostile site.";
     protected_by_time() "Only time protects: the new copy starts when the lease has ended; a hostile site can get round the guard and let the old one run on.";
     protected_by_confirmation() "Nothing protects: the new copy starts only when a coordinator confirms with \"fence confirm\" that the old one has stopped.";
+
+    // The catalogue and orders.
+    not_an_offer() "the document has plans or promises, but is not a complete offer; \"verbund apply\" lists its mistakes";
+    needs_protection() "from the protection need hoch on, an offer must describe how data is protected (Rahmenwerk 5.4)";
+    needs_export_format() "an offer must name an open format in which customers get their data (DVS-014-R02)";
+    web_address() "a URL that begins with https:// or http://";
+    date_too_early(found, least) "{found} is before {least}";
+    listed_twice(name) "{name} is listed twice";
+    parameter_name() "a name of 1 to 63 letters, digits, '-' and '_'";
+    parameter_contradicts() "its bounds, choices and default contradict each other or its type";
+    parameter_undefined(name) "the plan has no parameter {name}";
+    dependency_unknown(chain) "{chain}: the last entry does not exist, or is a draft";
+    dependency_circular(chain) "{chain}: the entries depend on each other in a circle";
+    dependency_hidden(chain, network) "{chain}: the last entry is not offered in the network {network}";
+    version_has_orders(version) "orders refer to version {version}, so only orderableUntil can change; give the entry a new version";
+    entry_is_draft(entry) "the catalogue entry {entry} is a draft, which cannot be ordered";
+    other_version(entry, current) "the catalogue entry {entry} has version {current} now; look at it again";
+    orderable_between(entry, from, until) "the catalogue entry {entry} can be ordered from {from} to {until}";
+    no_such_plan(plan, plans) "there is no plan {plan}; choose one of {plans}";
+    orders_of_organisation() "the organisation's number of orders";
+    lacks_organisation_key(organisation) "organisation {organisation} has no key for orders; its administrator creates it with \"verbund create order-key\"";
+    sealed_for_parties() "it must be sealed for the present keys of customer and provider, and for no other; seal it again";
+    holder_of_organisation(key, organisation) "the key {key} does not belong to a user of organisation {organisation}";
+    step_not_possible(order, state) "{order} has the state {state}, in which this step is not possible";
+    order_runs_until(order, until) "order {order} is not over before {until}";
+    order_lacks_access(order) "order {order} has no access data yet";
+    order_has_workload(order) "the workload of order {order} still exists; delete it first";
+    workload_of_order(order, provider, customer) "{order} is an order; only {provider} can run its workload, with the customer {customer}";
+    breaks_promise(entry) "the catalogue entry {entry} promises something else to the customer";
+    unit_not_reported(unit) "the plan has no price for a reported unit {unit}";
+    statement_lines() "the statement's number of lines";
+    data_is_retained(order) "the provider must keep the data of order {order} until its retention has ended";
+    a_user() "a user";
+    orders_left(organisation) "organisation {organisation} has orders that have not ended";
 }

@@ -1,4 +1,4 @@
-//! The sealing keys of coordinators, and the exclusions that they seal for each other.
+//! The sealing keys of people and organisations, and the exclusions that coordinators seal for each other.
 
 use std::collections::BTreeMap;
 
@@ -6,17 +6,32 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Der, Recipient};
-use crate::id::{Hash, KeyId};
+use crate::id::{Hash, KeyId, OrgName};
 use crate::key::PublicKey;
 
 /// The public key with which others seal data for its holder.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct PublicSealingKey {
-    /// Id of the signing key of the coordinator who holds the private half.
+    /// Id of the signing key of the coordinator or user who holds the private half.
     pub holder: KeyId,
     /// The sealing key (P-384).
     pub key: PublicKey,
+}
+
+/// The key for which the orders of an organisation are sealed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(rename = "OrganisationKeyDocument")]
+pub struct OrganisationKey {
+    /// Name of the organisation.
+    pub organisation: OrgName,
+    /// The public key (P-384).
+    pub key: PublicKey,
+    /// The private half, sealed for each user who may read the orders, by the id of the user's signing key.
+    pub holders: BTreeMap<KeyId, Recipient>,
+    /// The private halves of the keys that this one replaced, sealed for this one. So older orders stay readable.
+    pub former: Der,
 }
 
 /// A coordinator's signature of an exclusion that is not in force yet. Only coordinators can read whom it excludes.

@@ -9,12 +9,11 @@ use super::Der;
 use crate::id::{OrgName, SecretName, SiteName, WorkloadName};
 use crate::key::PublicKey;
 
-/// The content key of a secret, sealed for one site.
+/// A key that is sealed for one recipient, such as the content key of a secret for one site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Recipient {
-    /// Sealing key of the site for which the content key was sealed (P-384). If the site has replaced its sealing key
-    /// since, the secret must be sealed again.
+    /// The recipient's sealing key (P-384). If a site has replaced it since, its secrets must be sealed again.
     pub key: PublicKey,
     /// The sealed content key (HPKE, RFC 9180). It consists of encapsulated key ‖ ciphertext ‖ tag.
     pub sealed: Der,

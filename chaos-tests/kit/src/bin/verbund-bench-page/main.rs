@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, ensure};
 use clap::Parser;
 use verbund_kit::bench::{Files, Goal, Row, median, number, percentile, render};
+use verbund_kit::market::Market;
 use verbund_kit::{Federation, Operator, Placements, Settings, Ui, Workload};
 use verbund_model::resource::Mode;
 
@@ -29,6 +30,12 @@ struct Options {
     /// Workloads.
     #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u16).range(1..=10_000))]
     workloads: u16,
+    /// Entries in the catalogue.
+    #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(2..=99_999))]
+    entries: u32,
+    /// Active orders.
+    #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(..50_000))]
+    orders: u32,
     /// Number of requests for each page.
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..))]
     times: u16,
@@ -58,6 +65,7 @@ async fn measure(options: &Options, directory: &Path) -> Result<Vec<Row>> {
         Ok(())
     };
     placements.until("every workload being ready", SETTLE, everywhere).await?;
+    Market(&federation).crowd(options.entries, options.orders).await?;
     let ui = Ui::start(&federation.cli, "s1").await?;
     let known = ui.let_in().await?;
     let whole = |text: &str| text.contains("w-0001");
@@ -89,13 +97,20 @@ async fn ask(options: &Options, federation: &Federation, ui: &Ui, known: &str) -
         "/people/o1",
         "/evidence",
         "/catalogue",
+        "/catalogue?q=dienst+0099",
+        "/catalogue/postgresql",
+        "/orders",
+        "/orders?q=order-099",
+        "/orders/melde-db",
+        "/statements",
         "/exclusion",
         "/resources",
         "/resources/workloads",
         "/resources/placements?q=w-0500",
         "/record",
     ];
-    let case = format!("{} workloads on {} clusters", options.workloads, options.clusters);
+    let Options { workloads, clusters, entries, orders, .. } = options;
+    let case = format!("{workloads} workloads on {clusters} clusters, {entries} entries, {orders} orders");
     let (mut rows, mut lines, mut first_visit) = (Vec::new(), Vec::new(), 0);
     for asset in ["/", "/style.css", "/page.js", "/icon.svg"] {
         first_visit += ui.raw(&format!("GET {asset}"), known).await?.len();
@@ -118,5 +133,8 @@ async fn ask(options: &Options, federation: &Federation, ui: &Ui, known: &str) -
     println!("{}", render(&format!("{case}, in milliseconds"), &["page", "first", "median", "p95", "< 50"], &lines));
     println!("first visit: {size:.0} kB, {}", row.verdict().1);
     rows.push(row);
+    let memory = verbund_kit::usage_of(ui.pid())?.resident as f64 / f64::from(1 << 20);
+    println!("resident memory of verbund ui: {memory:.0} MiB");
+    rows.push(Row::new("resident memory", &case, "MiB", (Some(memory), None), None));
     Ok(rows)
 }

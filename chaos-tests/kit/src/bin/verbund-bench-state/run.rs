@@ -8,7 +8,10 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail};
 use verbund_api::wire::StreamAnswer;
 use verbund_kit::api::{EnvelopeStream, log_in};
+use verbund_kit::market::crowd::order_name;
+use verbund_kit::market::{CUSTOMER, Market};
 use verbund_kit::{Author, Federation, Session, Settings};
+use verbund_model::catalogue::OrderStep;
 use verbund_model::{Accepted, CatalogueName, Command, Document, OrgName, Outcome};
 
 /// Bytes of text in a large entry. Its whole document may have 64 KiB.
@@ -37,12 +40,39 @@ pub struct Measured {
     pub killed: f64,
 }
 
-/// Measures everything with a state of `mib` MiB. Writes small entries for `seconds`.
-pub async fn all(mib: u64, seconds: u64, directory: &Path) -> Result<Measured> {
+/// Founds a federation. Returns it with the resident bytes of its idle daemon.
+async fn found(directory: &Path) -> Result<(Federation, u64)> {
     let settings = Settings { extra: "log: {level: warn}".to_owned(), ..Settings::default() };
     let mut federation = Federation::found(settings, Some(directory)).await?;
     tokio::time::sleep(REST).await;
     let idle = federation.sites[0].process()?.usage()?.resident;
+    Ok((federation, idle))
+}
+
+/// Measures everything with many entries and active orders. For `seconds`, it reports the usage of one order after the other.
+/// Also returns the seconds in which the command line lists all orders.
+pub async fn orders(entries: u32, orders: u32, seconds: u64, directory: &Path) -> Result<(Measured, f64)> {
+    let (federation, idle) = found(directory).await?;
+    eprintln!("writing {entries} entries and {orders} orders ...");
+    Market(&federation).crowd(entries, orders).await?;
+    let author = federation.new_provider("bench")?;
+    let mut writer = Writer::open_all(&federation, &author).await?.remove(0);
+    let (start, mut writes) = (Instant::now(), Vec::new());
+    for number in (1..).take_while(|_| start.elapsed().as_secs() < seconds) {
+        let step = OrderStep::Usage { unit: "restore".parse()?, quantity: number.to_string().parse()?, month: None };
+        let began = Instant::now();
+        writer.submit(Command::Order { name: order_name(number % orders)?, step }).await?;
+        writes.push(began.elapsed().as_secs_f64());
+    }
+    let began = Instant::now();
+    Market(&federation).run(CUSTOMER, "get orders")?;
+    let listed = began.elapsed().as_secs_f64();
+    Ok((restarts(federation, &author, idle, writes).await?, listed))
+}
+
+/// Measures everything with a state of `mib` MiB. Writes small entries for `seconds`.
+pub async fn all(mib: u64, seconds: u64, directory: &Path) -> Result<Measured> {
+    let (federation, idle) = found(directory).await?;
     let author = federation.new_provider("bench")?;
 
     let entries = mib * 1024 * 1024 / LARGE as u64;
@@ -84,12 +114,15 @@ pub async fn all(mib: u64, seconds: u64, directory: &Path) -> Result<Measured> {
         Some(small) => small.await??,
         None => bail!("there are no writers"),
     };
+    restarts(federation, &author, idle, writes).await
+}
 
+async fn restarts(mut federation: Federation, author: &Author, idle: u64, writes: Vec<f64>) -> Result<Measured> {
     let full = federation.sites[0].process()?.usage()?.resident;
     federation.sites[0].terminate()?;
-    let stopped = start_to_serving(&mut federation, &author).await?;
+    let stopped = start_to_serving(&mut federation, author).await?;
     federation.sites[0].kill()?;
-    let killed = start_to_serving(&mut federation, &author).await?;
+    let killed = start_to_serving(&mut federation, author).await?;
     Ok(Measured { idle, full, writes, stopped, killed })
 }
 
@@ -174,6 +207,10 @@ impl Writer {
             schema_version: 1,
             document: Document::from_value(&serde_json::json!({ "text": text })).context("no document")?,
         };
+        self.submit(command).await
+    }
+
+    async fn submit(&mut self, command: Command) -> Result<()> {
         let statement = self.author.statement(self.session.take(), None, command);
         match self.stream.submit(&self.author.sign(&statement)?).await? {
             StreamAnswer::Outcome { outcome: Outcome::Accepted(Accepted::Changed { .. }), .. } => Ok(()),

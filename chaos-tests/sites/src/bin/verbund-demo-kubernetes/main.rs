@@ -1,5 +1,6 @@
 //! A demo on real clusters: two sites with Kubernetes and a third that votes, two Fachverfahren with a fallback, and the
-//! commands to lose their site. One of them has a database. Shows where they run and whether rows are missing, until Ctrl-C.
+//! commands to lose their site. One of them has a database, and a customer orders another.
+//! Shows where they run and whether rows are missing, until Ctrl-C.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -8,6 +9,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use clap::Parser;
+use verbund_kit::Process;
 use verbund_sites::data::{self, Case, Trial};
 use verbund_sites::{Federation, Guards, Mode, Plan, Sample, Writing};
 
@@ -43,7 +45,7 @@ async fn main() -> ExitCode {
 }
 
 async fn run(options: &Options) -> Result<()> {
-    let mut trial = tokio::select! {
+    let (mut trial, _delivery) = tokio::select! {
         trial = start(options) => trial?,
         _ = tokio::signal::ctrl_c() => return Ok(()),
     };
@@ -58,7 +60,7 @@ async fn run(options: &Options) -> Result<()> {
     ended
 }
 
-async fn start(options: &Options) -> Result<Trial> {
+async fn start(options: &Options) -> Result<(Trial, Process)> {
     println!("1. Two sites start, each with a Kubernetes cluster of its own, and a third that votes");
     let federation = Federation::up(&options.directory, &Plan::of(3, Guards::Real)).await?;
     let mut trial = Trial::prepare(federation).await?;
@@ -74,15 +76,18 @@ async fn start(options: &Options) -> Result<Trial> {
     println!("3. A second one has a PostgreSQL database, which the other site copies; this takes about two minutes");
     trial.deploy().await?;
     print!("{}{}", trial.run(&["get", "placements"])?, trial.run(&["get", "replications"])?);
-    Ok(trial)
+    println!("4. The customer Kiel orders PostgreSQL from the catalogue, and logs in");
+    let delivery = trial.order_database().await?;
+    Ok((trial, delivery))
 }
 
 /// Prints commands to try.
 fn next(federation: &Federation) -> Result<()> {
-    println!("\nBoth run. In another terminal, as root:\n{}", federation.access()?.trim_end());
+    println!("\nAll of them run. In another terminal, as root:\n{}", federation.access()?.trim_end());
     println!("  verbund --context sued why {NAME}              # why it runs there");
     println!("  verbund --context mitte drill {NAME}           # practise its failover, with a report");
     println!("  verbund --context sued get replications                # whether the standby has every row");
+    println!("  verbund --context kiel describe order melde-db         # access data, costs and availability");
     for site in federation.kit.sites.iter().filter(|site| !site.clusters.is_empty()) {
         let name = &site.name;
         println!("  testbed cut-off {name:<6} # cut {name} off from all others; the output below shows the effect");

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use verbund_identity::{add_signature, key_id, sha256};
-use verbund_keys::{AwsVerifier, Opener, SealingKey, Signer as _, SoftwareKey};
-use verbund_model::resource::{Der, Federation, Recipient, SealedSignature, SignedDirective};
-use verbund_model::{Algorithm, Hash, KeyId, PublicKey};
+use verbund_keys::{AwsVerifier, Opener, SharedKey};
+use verbund_model::resource::{Der, Federation, SealedSignature, SignedDirective};
+use verbund_model::{Hash, KeyId, PublicKey};
 
 use crate::directive::parse;
 use crate::failure::Failure;
@@ -49,29 +49,20 @@ pub(super) fn seal(
     signer: KeyId,
     to: &BTreeMap<KeyId, PublicKey>,
 ) -> Result<SealedSignature, Failure> {
-    let failed = |error: &dyn std::fmt::Display| Failure::internal(error.to_string());
     let (directive, draft) = (parse(&content.directive)?, content.draft());
     let own = content.directive.signatures.iter().find(|one| one.key == signer);
     let own = own.ok_or_else(|| Failure::internal("no signature"))?;
     let mut text = serde_json::to_vec(content)?;
     text.resize(text.len().next_multiple_of(PADDING), b' ');
-    let key = SoftwareKey::generate(Algorithm::P384).map_err(|error| failed(&error))?;
-    let private = key.scalar().map_err(|error| failed(&error))?;
-    let context = context(federation, &draft);
-    let seal = |to, info, bytes| verbund_keys::seal(to, info, &context, bytes).map(Der).map_err(|error| failed(&error));
-    let mut recipients = BTreeMap::new();
-    for (coordinator, public) in to {
-        recipients
-            .insert(*coordinator, Recipient { key: public.clone(), sealed: seal(public, CONTENT_KEY, &private)? });
-    }
+    let (key, context) = (SharedKey::generate()?, context(federation, &draft));
     Ok(SealedSignature {
         name: sha256(&own.signature.0),
         draft,
         signer,
         number: directive.number,
         coordinator_set_version: directive.coordinator_set_version,
-        ciphertext: seal(key.public_key(), CONTENT, &text)?,
-        recipients,
+        ciphertext: Der(verbund_keys::seal(key.public_key(), CONTENT, &context, &text)?),
+        recipients: key.share(CONTENT_KEY, &context, to)?,
     })
 }
 
@@ -98,8 +89,8 @@ pub(super) fn open(
 
 fn open_one(sealed: &SealedSignature, federation: &Federation, reader: &KeyId, opener: &dyn Opener) -> Option<Content> {
     let context = context(federation, &sealed.draft);
-    let private = opener.open(CONTENT_KEY, &context, &sealed.recipients.get(reader)?.sealed.0).ok()?;
-    let text = SealingKey::from_scalar(&private).ok()?.open(CONTENT, &context, &sealed.ciphertext.0).ok()?;
+    let key = SharedKey::receive(opener, CONTENT_KEY, &context, sealed.recipients.get(reader)?)?;
+    let text = key.open(CONTENT, &context, &sealed.ciphertext.0).ok()?;
     serde_json::from_slice(&text).ok().filter(|content: &Content| content.draft() == sealed.draft)
 }
 

@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     /// Numbers of the findings of `check` itself.
-    const CHECKS: [u16; 16] = [101, 102, 103, 104, 105, 106, 201, 202, 203, 204, 301, 302, 401, 402, 403, 404];
+    const CHECKS: [u16; 17] = [101, 102, 103, 104, 105, 106, 201, 202, 203, 204, 301, 302, 401, 402, 403, 404, 405];
 
     #[test]
     fn every_number_is_explained_in_both_languages() {

@@ -4,6 +4,9 @@ use verbund_identity::Directive;
 use verbund_keys::Author;
 use verbund_model::resource::Order;
 
+use verbund_keys::{Signer as _, SoftwareKey};
+use verbund_model::Algorithm;
+
 use super::*;
 
 /// Three coordinators, all of whom must sign.

@@ -1,0 +1,65 @@
+//! Samples of orders and statements in which every optional field has a value.
+
+use serde_json::{Value, from_value, json};
+use verbund_model::catalogue::{CatalogueVersion, MonthlyStatement, OrderStep, ServiceOrder};
+use verbund_model::resource::OrganisationKey;
+use verbund_model::{Hash, KeyId};
+
+use crate::people::Person;
+
+fn recipient() -> Value {
+    json!({"key": Person::new(1).public(), "sealed": "AQ=="})
+}
+
+fn sealed() -> Value {
+    json!({"ciphertext": "AQ==", "recipients": {"o": recipient()}})
+}
+
+pub fn organisation_key() -> OrganisationKey {
+    let holders = json!({KeyId::default().to_string(): recipient()});
+    from_value(json!({"organisation": "o", "key": Person::new(1).public(), "holders": holders, "former": "AQ=="}))
+        .unwrap()
+}
+
+pub fn catalogue_version() -> CatalogueVersion {
+    from_value(json!({"entry": "e", "version": "17.1", "organisation": "o", "document": {}})).unwrap()
+}
+
+pub fn steps() -> Vec<OrderStep> {
+    let steps = json!([
+        {"place": {"customer": "o", "entry": "e", "version": "1", "plan": "s", "consent": ["s"], "request": sealed()}},
+        {"change": {"version": "1", "plan": "s", "consent": [], "request": sealed()}},
+        {"end": {}}, {"releaseData": {}}, {"approve": {}}, {"refuse": {"reason": "r"}}, {"setAccess": {"access": sealed()}},
+        {"provided": {}}, {"fail": {"reason": "r"}}, {"terminate": {"reason": "r"}}, {"stopped": {}}, {"cleared": {}},
+        {"usage": {"unit": "u", "quantity": "1.5", "month": "2027-01"}},
+        {"exported": {"digest": Hash([1; 32])}}, {"drilled": {"seconds": 1}},
+    ]);
+    from_value(steps).unwrap()
+}
+
+pub fn order() -> ServiceOrder {
+    let order = json!({
+        "name": "w", "customer": "o", "entry": "e", "version": "17.1", "plan": "s", "consent": ["s"], "request": sealed(),
+        "provider": "p", "sharedWorkload": "v", "state": "ending", "since": 1, "until": 2, "activated": 1, "reason": "r",
+        "access": sealed(), "wanted": {"version": "18", "plan": "m", "request": sealed(), "approved": false},
+        "export": {"digest": Hash([1; 32]), "at": 1}, "drill": {"at": 1, "seconds": 1},
+    });
+    from_value(order).unwrap()
+}
+
+pub fn statement() -> MonthlyStatement {
+    let line = json!({
+        "provider": "p", "version": "17.1", "plan": "s", "unit": "u", "price": "0.5", "corrects": "2026-12",
+        "measure": "-1000000", "quantity": "-1", "cost": "-0.5",
+    });
+    let meter = json!({
+        "version": "17.1", "plan": "s", "serviceUntil": 1, "storageUntil": 2, "cpuMillis": 1, "memoryBytes": 1,
+        "storageBytes": 1, "health": "up", "plannedUntil": 0,
+    });
+    let statement = json!({
+        "order": "w", "month": "2027-01", "customer": "o", "provider": "p", "entry": "e", "closed": false, "until": 1,
+        "lines": [line], "total": "-0.5", "measuredMillis": 1, "plannedDowntimeMillis": 0, "downtimeMillis": 0,
+        "availability": "100", "meter": meter,
+    });
+    from_value(statement).unwrap()
+}

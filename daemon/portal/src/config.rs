@@ -1,0 +1,126 @@
+//! The portal's file: where it listens, who may log in, and who gets events.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+use verbund_client::failure::Failure;
+use verbund_model::resource::Network;
+use verbund_model::view::Kind;
+use verbund_operations::{apply, document};
+use verbund_texts::t;
+
+/// Maximum size of a file that the configuration names, in bytes.
+const MAX_FILE: u64 = 1 << 20;
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct PortalConfig {
+    pub(crate) listen: Vec<ListenConfig>,
+    pub(crate) clients: BTreeMap<String, ClientConfig>,
+    #[serde(default)]
+    pub(crate) events: Vec<EventConfig>,
+    /// Requests per second of each client.
+    #[serde(default = "default_rate")]
+    pub(crate) rate: NonZeroU32,
+    /// The file with delivered events, ticket references and bindings.
+    #[serde(default = "default_state")]
+    #[schemars(with = "String")]
+    pub(crate) state: PathBuf,
+    #[serde(skip)]
+    directory: PathBuf,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ListenConfig {
+    #[schemars(with = "String")]
+    pub address: SocketAddr,
+    pub network: Network,
+    #[schemars(with = "Option<String>")]
+    pub certificate: Option<PathBuf>,
+    #[schemars(with = "Option<String>")]
+    pub key: Option<PathBuf>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ClientConfig {
+    pub context: String,
+    /// `sha256:` and the hash of the client's password.
+    pub secret: String,
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct EventConfig {
+    pub client: String,
+    pub url: String,
+    pub kinds: BTreeSet<EventKind>,
+    /// The key for signatures.
+    #[schemars(with = "Option<String>")]
+    pub secret_file: Option<PathBuf>,
+    /// The value of the header `Authorization`.
+    #[schemars(with = "Option<String>")]
+    pub authorization_file: Option<PathBuf>,
+    /// The body for a ticket system, instead of the event.
+    #[schemars(with = "Option<String>")]
+    pub template: Option<PathBuf>,
+    /// A JSON Pointer to the ticket's number in the answer.
+    pub reference: Option<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum EventKind {
+    Orders,
+    Statements,
+    Incidents,
+    Changes,
+}
+
+impl From<EventKind> for Kind {
+    fn from(kind: EventKind) -> Self {
+        match kind {
+            EventKind::Orders => Self::Order,
+            EventKind::Statements => Self::Statement,
+            EventKind::Incidents => Self::Incident,
+            EventKind::Changes => Self::Change,
+        }
+    }
+}
+
+fn default_rate() -> NonZeroU32 {
+    NonZeroU32::MIN.saturating_add(19)
+}
+
+fn default_state() -> PathBuf {
+    "portal.redb".into()
+}
+
+impl PortalConfig {
+    pub fn read(path: &Path) -> Result<Self, Failure> {
+        let wrong = |reason: String| Failure::new(t!("file-form", path = path.display().to_string(), reason = reason));
+        let [only] = &apply::documents(path)?[..] else { return Err(wrong(t!("delivery-one-document"))) };
+        let config: Self = document::names::read("", only).map_err(wrong)?;
+        for (field, is_empty) in [("listen", config.listen.is_empty()), ("clients", config.clients.is_empty())] {
+            if is_empty {
+                return Err(wrong(t!("portal-empty", field = field)));
+            }
+        }
+        Ok(Self { directory: apply::directory(path).to_owned(), ..config })
+    }
+
+    /// Resolves a path against the directory of this file.
+    pub(crate) fn path(&self, path: &Path) -> PathBuf {
+        self.directory.join(path)
+    }
+
+    /// Reads a file that this one names.
+    pub(crate) fn text(&self, path: &Path) -> Result<String, Failure> {
+        verbund_client::read_argument(&self.path(path), MAX_FILE)
+    }
+}

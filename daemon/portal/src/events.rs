@@ -1,0 +1,208 @@
+//! Sends changes to the receivers in the configuration, as CloudEvents 1.0.
+//!
+//! The portal keeps no queue. It compares each resource's version with the one that was delivered, and sends the resource as
+//! it is now. So a receiver may miss intermediate states, but never the last one.
+
+mod receiver;
+mod schedule;
+mod template;
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use tokio::sync::Notify;
+use verbund_client::failure::Failure;
+use verbund_client::{from_resource, now};
+use verbund_identity::sha256;
+use verbund_model::catalogue::MonthlyStatement;
+use verbund_model::view::{Kind, Resource};
+use verbund_operations::order::{Found, key};
+use verbund_texts::t;
+
+use self::receiver::{Outcome, Receiver};
+use self::schedule::Schedule;
+use self::template::Template;
+use crate::api::wire::{Order, Statement, Ticket};
+use crate::config::{EventConfig, PortalConfig};
+use crate::gate::Caller;
+use crate::store::Delivered;
+use crate::{Portal, api, log};
+
+/// The kind and the name of a resource.
+type Subject = (Kind, String);
+
+pub struct Subscription {
+    pub caller: Rc<Caller>,
+    /// Its key in the store. A new URL gets all resources again.
+    id: String,
+    kinds: Vec<Kind>,
+    receiver: Receiver,
+    template: Option<Template>,
+    reference: Option<String>,
+    schedule: RefCell<Schedule<Subject>>,
+    changed: Notify,
+}
+
+fn subject((kind, name): (Kind, &str)) -> String {
+    format!("{}/{name}", kind.plural())
+}
+
+impl Subscription {
+    pub fn new(
+        settings: &EventConfig,
+        config: &PortalConfig,
+        callers: &BTreeMap<String, Rc<Caller>>,
+    ) -> Result<Self, Failure> {
+        let unknown = || Failure::new(t!("portal-unknown-client", client = settings.client.as_str()));
+        let id = sha256(format!("{}\n{}", settings.client, settings.url).as_bytes()).to_string();
+        if config.events.iter().filter(|other| (&other.client, &other.url) == (&settings.client, &settings.url)).count()
+            > 1
+        {
+            return Err(Failure::new(t!("portal-receiver-twice", client = settings.client.as_str())));
+        }
+        if settings.reference.as_ref().is_some_and(|pointer| !pointer.starts_with('/')) {
+            return Err(Failure::new(t!("portal-reference-form")));
+        }
+        Ok(Self {
+            caller: Rc::clone(callers.get(&settings.client).ok_or_else(unknown)?),
+            id,
+            kinds: settings.kinds.iter().map(|kind| Kind::from(*kind)).collect(),
+            receiver: Receiver::new(settings, config)?,
+            template: settings.template.as_ref().map(|path| Template::read(&config.path(path))).transpose()?,
+            reference: settings.reference.clone(),
+            schedule: RefCell::default(),
+            changed: Notify::new(),
+        })
+    }
+
+    /// Notes that a resource has changed. With `None`, any may have.
+    pub fn note(&self, portal: &Portal, change: Option<Subject>) {
+        let every =
+            |kind: &Kind| portal.mirror.every(*kind).into_iter().map(|one| (one.kind, one.metadata.name.clone()));
+        let subjects: Vec<Subject> = match change {
+            Some(one) => self.kinds.contains(&one.0).then_some(one).into_iter().collect(),
+            None => self.kinds.iter().flat_map(every).collect(),
+        };
+        subjects.into_iter().for_each(|subject| self.schedule.borrow_mut().add(subject, now()));
+        self.changed.notify_one();
+    }
+
+    /// Returns the number that the receiver has given to a ticket.
+    pub fn reference(&self, portal: &Portal, resource: &Resource) -> Result<Option<String>, Failure> {
+        let delivered = portal.store.delivered(&self.id, &subject((resource.kind, &resource.metadata.name)))?;
+        Ok(delivered.and_then(|delivered| delivered.reference))
+    }
+
+    /// Delivers events one after the other, until the receiver answers that it is gone.
+    pub async fn send(&self, portal: &Portal) {
+        loop {
+            let next = self.schedule.borrow_mut().take(now());
+            let (subject, failures) = match next {
+                Ok(next) => next,
+                Err(wait) => {
+                    let _due = tokio::time::timeout(Duration::from_millis(wait), self.changed.notified()).await;
+                    continue;
+                }
+            };
+            let outcome = self.deliver(portal, &subject).await.unwrap_or_else(|failure| {
+                Some(Outcome::Failed { reason: failure.problem().to_owned(), is_away: true, pause: 0 })
+            });
+            let (host, name) = (self.receiver.host(), self::subject((subject.0, &subject.1)));
+            match outcome {
+                None => tokio::task::yield_now().await,
+                Some(Outcome::Delivered(_)) => self.schedule.borrow_mut().succeeded(now()),
+                Some(Outcome::Gone) => return log(&t!("portal-receiver-gone", host = host)),
+                Some(Outcome::Failed { reason, is_away, pause }) => {
+                    let next = self.schedule.borrow_mut().failed(subject, failures, now(), is_away, pause);
+                    let at = verbund_texts::local(next);
+                    log(&if schedule::is_exhausted(failures) {
+                        t!("portal-event-alarm", subject = name, host = host, reason = reason, at = at)
+                    } else {
+                        t!("portal-event-failed", subject = name, host = host, reason = reason, at = at)
+                    });
+                }
+            }
+        }
+    }
+
+    /// Returns `None` if the receiver needs no event about this resource.
+    async fn deliver(&self, portal: &Portal, (kind, name): &Subject) -> Result<Option<Outcome>, Failure> {
+        let subject = subject((*kind, name));
+        let before = portal.store.delivered(&self.id, &subject)?;
+        let Some(resource) = portal.mirror.one(*kind, name) else {
+            return before.map_or(Ok(None), |_| portal.store.set_delivered(&self.id, &subject, None).map(|()| None));
+        };
+        let version = resource.metadata.resource_version;
+        // After a recovery from a backup, versions may be lower than before.
+        if before.as_ref().is_some_and(|before| before.version == version) {
+            return Ok(None);
+        }
+        let Some(data) = self.data(portal, &resource, before.as_ref()).await? else { return Ok(None) };
+        let id = format!("{:.32}", sha256(format!("{subject}\n{version}").as_bytes()).to_string());
+        let event = json!({
+            "specversion": "1.0",
+            "id": id,
+            "source": format!("urn:verbund:federation:{}", self.caller.client.context().federation),
+            "type": format!("de.verbund.{}.changed", kind.as_str().to_lowercase()),
+            "subject": subject,
+            "time": resource.metadata.changed,
+            "datacontenttype": "application/json",
+            "data": data,
+        });
+        let outcome = match &self.template {
+            Some(template) => self.receiver.post(&id, "application/json", &template.filled(&event)).await,
+            None => self.receiver.post(&id, "application/cloudevents+json", &event).await,
+        };
+        if let Outcome::Delivered(answer) = &outcome {
+            let found = self
+                .reference
+                .as_ref()
+                .and_then(|at| answer.pointer(at))
+                .filter(|one| one.is_string() || one.is_number());
+            let reference =
+                before.and_then(|before| before.reference).or_else(|| found.map(verbund_view::orders::value));
+            portal.store.set_delivered(&self.id, &subject, Some(&Delivered { version, reference }))?;
+        }
+        Ok(Some(outcome))
+    }
+
+    /// Returns a resource as the JSON API shows it to the client, or `None` if it does not.
+    async fn data(
+        &self,
+        portal: &Portal,
+        resource: &Resource,
+        before: Option<&Delivered>,
+    ) -> Result<Option<Value>, Failure> {
+        let own = &self.caller.organisation;
+        let data = match resource.kind {
+            Kind::Order => {
+                let found = Found::of(resource)?;
+                if ![&found.order.customer, &found.order.provider].contains(&own) {
+                    return Ok(None);
+                }
+                Some(json!(Order::of(found, self.caller.keys().await?.as_ref())))
+            }
+            Kind::Statement => {
+                let statement: MonthlyStatement = from_resource(resource)?;
+                [&statement.customer, &statement.provider]
+                    .contains(&own)
+                    .then(|| json!(Statement::from(statement.clone())))
+            }
+            _ => {
+                let mut ticket = Ticket::of(resource)?;
+                ticket.reference = before.and_then(|before| before.reference.clone());
+                // A new ticket system must not get tickets for all that was settled before.
+                let is_history = self.template.is_some() && ticket.closed && before.is_none();
+                (api::is_visible(&portal.mirror, &ticket, own) && !is_history).then(|| json!(ticket))
+            }
+        };
+        if data.is_some() {
+            // A client whose key was revoked gets no events.
+            key::user(&self.caller.client).await?;
+        }
+        Ok(data)
+    }
+}

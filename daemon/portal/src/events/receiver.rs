@@ -1,0 +1,166 @@
+//! Posts one event, signed as Standard Webhooks 1.0 describes. It does not follow redirects.
+
+use std::net::IpAddr;
+use std::time::{Duration, SystemTime};
+
+use aws_lc_rs::hmac;
+use data_encoding::BASE64;
+use http::header::{AUTHORIZATION, CONTENT_TYPE, RETRY_AFTER, USER_AGENT};
+use http::{HeaderValue, Request, StatusCode, Uri};
+use http_body_util::{BodyExt as _, Full, Limited};
+use hyper::body::Bytes;
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::TokioExecutor;
+use serde_json::Value;
+use verbund_client::failure::Failure;
+use verbund_model::resource::Millis;
+use verbund_operations::outage::tls_of_visitors;
+use verbund_texts::t;
+
+use crate::config::{EventConfig, PortalConfig};
+
+const TIMEOUT: Duration = Duration::from_secs(20);
+/// Maximum size of an answer from which a reference is read, in bytes.
+const MAX_ANSWER: usize = 1 << 20;
+
+pub enum Outcome {
+    /// With the answer, or `null` if that is not JSON.
+    Delivered(Value),
+    /// The receiver wants no more events.
+    Gone,
+    Failed {
+        reason: String,
+        is_away: bool,
+        pause: Millis,
+    },
+}
+
+pub struct Receiver {
+    http: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    url: Uri,
+    key: Option<hmac::Key>,
+    authorization: Option<HeaderValue>,
+}
+
+impl Receiver {
+    pub fn new(settings: &EventConfig, config: &PortalConfig) -> Result<Self, Failure> {
+        let url =
+            url(&settings.url).ok_or_else(|| Failure::new(t!("portal-url", client = settings.client.as_str())))?;
+        let wrong = |path: &std::path::Path, reason: String| {
+            Failure::new(t!("file-form", path = path.display().to_string(), reason = reason))
+        };
+        let key = settings
+            .secret_file
+            .as_ref()
+            .map(|path| key(&config.text(path)?).ok_or_else(|| wrong(path, t!("portal-key-form"))));
+        let authorization = settings.authorization_file.as_ref().map(|path| {
+            HeaderValue::from_str(config.text(path)?.trim()).map_err(|_| wrong(path, t!("portal-authorization-form")))
+        });
+        if key.is_none() && settings.template.is_none() {
+            return Err(Failure::new(t!("portal-unsigned", client = settings.client.as_str())));
+        }
+        let connector =
+            HttpsConnectorBuilder::new().with_tls_config(tls_of_visitors()?).https_or_http().enable_http1().build();
+        // A connection that the receiver has closed in the meantime would count as a failure.
+        let http = Client::builder(TokioExecutor::new()).pool_max_idle_per_host(0).build(connector);
+        Ok(Self { http, url, key: key.transpose()?, authorization: authorization.transpose()? })
+    }
+
+    /// Returns what logs may show of the URL. Its path may contain a secret.
+    pub fn host(&self) -> &str {
+        self.url.host().unwrap_or_default()
+    }
+
+    pub async fn post(&self, id: &str, media_type: &str, body: &Value) -> Outcome {
+        let away = |reason| Outcome::Failed { reason, is_away: true, pause: 0 };
+        match tokio::time::timeout(TIMEOUT, self.exchange(id, media_type, body.to_string())).await {
+            Ok(outcome) => outcome.unwrap_or_else(|failure| away(failure.problem().to_owned())),
+            Err(_) => away(t!("client-deadline", seconds = TIMEOUT.as_secs())),
+        }
+    }
+
+    async fn exchange(&self, id: &str, media_type: &str, body: String) -> Result<Outcome, Failure> {
+        let seconds = verbund_client::now() / 1000;
+        let mut request =
+            Request::post(&self.url).header(CONTENT_TYPE, media_type).header(USER_AGENT, "verbund-portal");
+        request = request.header("webhook-id", id).header("webhook-timestamp", seconds);
+        if let Some(key) = &self.key {
+            request = request.header("webhook-signature", signature(key, id, seconds, &body));
+        }
+        if let Some(authorization) = &self.authorization {
+            request = request.header(AUTHORIZATION, authorization);
+        }
+        let (head, answer) = self.http.request(request.body(body.into())?).await?.into_parts();
+        Ok(match head.status {
+            status if status.is_success() => {
+                let answer =
+                    Limited::new(answer, MAX_ANSWER).collect().await.map(|all| all.to_bytes()).unwrap_or_default();
+                Outcome::Delivered(serde_json::from_slice(&answer).unwrap_or_default())
+            }
+            StatusCode::GONE => Outcome::Gone,
+            status => Outcome::Failed {
+                reason: status.to_string(),
+                // A proxy gives these answers for a receiver that is down.
+                is_away: (502..=504).contains(&status.as_u16()),
+                pause: head.headers.get(RETRY_AFTER).and_then(|value| pause(value.to_str().ok()?)).unwrap_or(0),
+            },
+        })
+    }
+}
+
+/// Parses a receiver's URL. Events contain credentials, so plain HTTP must stay on this machine.
+fn url(text: &str) -> Option<Uri> {
+    let url: Uri = text.parse().ok()?;
+    let host = url.host()?.trim_matches(['[', ']']);
+    let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+    let is_safe = url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local);
+    (is_safe && !url.authority()?.as_str().contains('@')).then_some(url)
+}
+
+/// Parses a key of 24 to 64 bytes in Base64, with or without the prefix `whsec_`.
+fn key(text: &str) -> Option<hmac::Key> {
+    let text: String = text.split_whitespace().collect();
+    let bytes = BASE64.decode(text.strip_prefix("whsec_").unwrap_or(&text).as_bytes()).ok()?;
+    (24..=64).contains(&bytes.len()).then(|| hmac::Key::new(hmac::HMAC_SHA256, &bytes))
+}
+
+fn signature(key: &hmac::Key, id: &str, seconds: u64, body: &str) -> String {
+    format!("v1,{}", BASE64.encode(hmac::sign(key, format!("{id}.{seconds}.{body}").as_bytes()).as_ref()))
+}
+
+/// Parses `Retry-After`: seconds, or a date.
+fn pause(text: &str) -> Option<Millis> {
+    let until =
+        || httpdate::parse_http_date(text).ok()?.duration_since(SystemTime::now()).ok().map(|left| left.as_secs());
+    text.parse().ok().or_else(until).map(|seconds: u64| seconds.saturating_mul(1000))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn plain_http_is_allowed_only_on_loopback() {
+        for good in ["https://shop.example/hook", "http://127.0.0.1:8080/", "http://[::1]:8080/a", "http://localhost/"]
+        {
+            assert!(url(good).is_some(), "{good}");
+        }
+        for bad in [
+            "http://shop.example/",
+            "http://localhost.example/",
+            "ftp://localhost/",
+            "shop.example",
+            "https://a:b@shop.example/",
+        ] {
+            assert!(url(bad).is_none(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn short_key_is_refused() {
+        assert!(key(&format!("whsec_{}\r\n", BASE64.encode(&[7; 24]))).is_some());
+        assert!(key(&BASE64.encode(&[7; 23])).is_none() && key("geheim").is_none());
+    }
+}

@@ -1,0 +1,189 @@
+//! A request of a known client, and the answer to it.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use http::header::{CACHE_CONTROL, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS};
+use http::request::Parts;
+use http::{HeaderName, HeaderValue, Request, Response, StatusCode};
+use http_body_util::{BodyExt as _, Full, Limited};
+use hyper::body::{Bytes, Incoming};
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value};
+use verbund_api::{PROBLEM_TYPE, Problem, ProblemKind, VERBUND_INDEX};
+use verbund_client::Client;
+use verbund_client::failure::Failure;
+use verbund_model::CatalogueName;
+use verbund_model::catalogue::{Offer, OfferVersion, OrderName, ServiceOrder};
+use verbund_model::document::Strict;
+use verbund_model::resource::Network;
+use verbund_model::view::Kind;
+use verbund_operations::{catalogue, document};
+use verbund_texts::t;
+
+use crate::gate::Caller;
+use crate::{Portal, log};
+
+/// How long a client may take for its handshake, its headers or its body.
+pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
+/// Maximum size of a body in bytes.
+const MAX_BODY: usize = 64 * 1024;
+pub const JSON: &str = "application/json";
+
+pub struct Call<'a> {
+    pub portal: &'a Portal,
+    pub caller: Rc<Caller>,
+    pub head: Parts,
+    network: Network,
+    body: Bytes,
+}
+
+impl<'a> Call<'a> {
+    pub async fn read(
+        portal: &'a Portal,
+        caller: Rc<Caller>,
+        network: Network,
+        request: Request<Incoming>,
+    ) -> Result<Self, Failure> {
+        let (head, body) = request.into_parts();
+        // Browsers send a remembered password with the requests of any page.
+        if head.headers.contains_key(http::header::ORIGIN) {
+            return Err(Failure::new(t!("portal-browser")).of_kind(ProblemKind::CrossOrigin));
+        }
+        let body = match tokio::time::timeout(READ_TIMEOUT, Limited::new(body, MAX_BODY).collect()).await {
+            Ok(Ok(body)) => body.to_bytes(),
+            Ok(Err(_)) => {
+                return Err(Failure::new(t!("portal-body-large", most = MAX_BODY)).of_kind(ProblemKind::TooLarge));
+            }
+            Err(_) => return Err(Failure::new(t!("portal-body-slow")).of_kind(ProblemKind::BodyTimeout)),
+        };
+        Ok(Self { portal, caller, head, network, body })
+    }
+
+    pub fn client(&self) -> &Client {
+        &self.caller.client
+    }
+
+    /// Returns the segments of the path after the version.
+    pub fn segments(&self) -> Vec<&str> {
+        self.head.uri.path().split('/').skip(2).collect()
+    }
+
+    pub fn header(&self, name: &str) -> &str {
+        self.head.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
+    }
+
+    pub fn parameters(&self) -> impl Iterator<Item = (String, String)> {
+        form_urlencoded::parse(self.head.uri.query().unwrap_or_default().as_bytes()).into_owned()
+    }
+
+    /// Reads the query strictly. Only the parameters in `NUMBERS` are numbers.
+    pub fn query<T: DeserializeOwned + JsonSchema>(&self) -> Result<T, Failure> {
+        const NUMBERS: [&str; 2] = ["limit", "resourceVersion"];
+        let (bad, mut fields) = (|reason| Failure::new(reason).of_kind(ProblemKind::BadQuery), Map::new());
+        for (name, text) in self.parameters() {
+            let number = text.parse::<u64>().ok().filter(|_| NUMBERS.contains(&name.as_str()));
+            if fields.insert(name, number.map_or_else(|| text.into(), Value::from)).is_some() {
+                return Err(bad(t!("portal-query-twice")));
+            }
+        }
+        document::names::read("", &fields.into()).map_err(bad)
+    }
+
+    /// Reads the body, which must be a JSON object.
+    pub fn json<T: DeserializeOwned + JsonSchema>(&self) -> Result<T, Failure> {
+        if !self.header("content-type").split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case(JSON)) {
+            return Err(Failure::new(t!("portal-media-type")).of_kind(ProblemKind::UnsupportedMediaType));
+        }
+        let malformed = |reason| Failure::new(reason).of_kind(ProblemKind::Malformed);
+        match serde_json::from_slice(&self.body) {
+            Ok(Strict(object @ Value::Object(_))) => document::names::read("", &object).map_err(malformed),
+            Ok(_) => Err(malformed(t!("portal-not-object"))),
+            Err(error) => Err(malformed(verbund_texts::parse_error(&error.to_string()))),
+        }
+    }
+
+    /// Returns false if this listener faces the internet, and the offer is not meant for it.
+    pub fn shows(&self, offer: &Offer) -> bool {
+        self.network != Network::Internet || offer.promises.networks.contains(&Network::Internet)
+    }
+
+    /// Like [`Self::shows`], for a version of an entry. What is unknown is not shown to the internet.
+    pub async fn shows_version(&self, entry: &CatalogueName, version: Option<&OfferVersion>) -> bool {
+        self.network != Network::Internet
+            || catalogue::offer(&self.portal.mirror, entry, version).await.is_ok_and(|(_, offer)| self.shows(&offer))
+    }
+
+    /// Like [`Self::shows`], for what belongs to an order or a workload.
+    pub async fn shows_order(&self, name: &OrderName) -> bool {
+        match self.portal.mirror.one_typed::<ServiceOrder>(Kind::Order, name.as_str()) {
+            Some(order) => self.shows_version(&order.entry, Some(&order.version)).await,
+            None => self.network != Network::Internet,
+        }
+    }
+
+    /// Hides what concerns the portal's operator, such as paths and addresses, and logs it instead.
+    pub fn explained(&self, failure: Failure, id: &str) -> Failure {
+        let (kind, text) = match failure.kind() {
+            Some(ProblemKind::Unauthenticated | ProblemKind::UnknownKey | ProblemKind::KeyRevoked) => {
+                (ProblemKind::NotAuthorised, t!("portal-user-refused"))
+            }
+            Some(kind) if kind.status().is_client_error() => return failure,
+            Some(ProblemKind::OutcomeUnknown) => (ProblemKind::OutcomeUnknown, t!("portal-outcome-unknown")),
+            Some(_) => (ProblemKind::NoQuorum, t!("portal-unavailable")),
+            None => (ProblemKind::Internal, t!("portal-internal", id = id)),
+        };
+        log(&format!("{} {id}: {failure}", self.caller.name));
+        Failure::new(text).of_kind(kind)
+    }
+}
+
+pub fn not_found() -> Failure {
+    Failure::new(t!("portal-not-found")).of_kind(ProblemKind::NotFound)
+}
+
+pub struct Reply(Response<Full<Bytes>>);
+
+impl Reply {
+    pub fn bytes(status: StatusCode, media_type: &str, content: Vec<u8>) -> Self {
+        let mut response = Response::new(Full::from(content));
+        *response.status_mut() = status;
+        let reply = Self(response).header(CONTENT_TYPE, media_type);
+        let reply = reply.header(CACHE_CONTROL, "no-store").header(X_CONTENT_TYPE_OPTIONS, "nosniff");
+        match status {
+            StatusCode::UNAUTHORIZED => reply.header(WWW_AUTHENTICATE, "Basic realm=\"verbund\", charset=\"UTF-8\""),
+            StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE => reply.header(RETRY_AFTER, "1"),
+            _ => reply,
+        }
+    }
+
+    pub fn json(status: StatusCode, value: &impl Serialize) -> Self {
+        // The types of answers have only texts as keys, so this cannot fail.
+        Self::bytes(status, JSON, serde_json::to_vec(value).unwrap_or_default())
+    }
+
+    /// Returns problem details (RFC 9457). Remedies are left out, because they name commands of `verbund`.
+    pub fn problem(failure: &Failure, id: &str) -> Self {
+        let kind = failure.kind().unwrap_or(ProblemKind::Internal);
+        let document = Problem::with_detail(kind, || failure.problem().to_owned()).document(verbund_texts::lang(), id);
+        Self::json(kind.status(), &document).header(CONTENT_TYPE, PROBLEM_TYPE)
+    }
+
+    #[must_use]
+    pub fn header(mut self, name: HeaderName, value: &str) -> Self {
+        self.0.headers_mut().extend(HeaderValue::from_str(value).ok().map(|value| (Some(name), value)));
+        self
+    }
+
+    /// Adds the index of the state that the answer shows.
+    #[must_use]
+    pub fn at(self, index: u64) -> Self {
+        self.header(VERBUND_INDEX, &index.to_string())
+    }
+
+    pub fn into_response(self) -> Response<Full<Bytes>> {
+        self.0
+    }
+}

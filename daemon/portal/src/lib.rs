@@ -1,0 +1,102 @@
+//! The portal process. It serves the catalogue and orders to programs that have no key of the federation: a JSON API
+//! (`api`), the Open Service Broker API (`broker`), and signed `events`.
+//!
+//! It faces customers, so it runs apart from the daemon and has no key of a site. Each of its clients acts as an ordinary
+//! user, whose rights the log checks.
+//!
+//! **Never in this crate**: a rule about orders. Those are in the log, and in `verbund_operations::order`.
+
+mod api;
+mod broker;
+mod config;
+mod events;
+mod exchange;
+mod gate;
+mod listen;
+mod store;
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::task::{LocalSet, spawn_local};
+use verbund_client::failure::Failure;
+use verbund_client::{Client, now, say};
+use verbund_model::view::Kind;
+use verbund_operations::catalogue::facts;
+use verbund_operations::mirror::Mirror;
+use verbund_texts::t;
+
+pub use crate::config::PortalConfig;
+use crate::events::Subscription;
+use crate::gate::Caller;
+pub use crate::gate::NewSecret;
+use crate::listen::Listener;
+use crate::store::Store;
+
+struct Portal {
+    /// The clients, by the name with which they log in.
+    callers: BTreeMap<String, Rc<Caller>>,
+    /// For events, and for what is only shown beside a resource. Every member may read all of it.
+    mirror: Mirror,
+    store: Store,
+    subscriptions: Vec<Subscription>,
+}
+
+/// Serves until Ctrl-C or SIGTERM. `client_of` returns the client of a context.
+pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client, Failure>) -> Result<(), Failure> {
+    let mut callers = BTreeMap::new();
+    for (name, settings) in &config.clients {
+        let caller = Caller::new(name, settings, config.rate, client_of(&settings.context)?).await;
+        let caller = caller.map_err(|failure| failure.and_remedy(&t!("portal-of-client", client = name.as_str())))?;
+        callers.insert(name.clone(), Rc::new(caller));
+    }
+    let federation = |caller: &Rc<Caller>| caller.client.context().federation;
+    if callers.values().map(federation).min() != callers.values().map(federation).max() {
+        return Err(Failure::new(t!("portal-federations")));
+    }
+    let subscriptions =
+        config.events.iter().map(|one| Subscription::new(one, &config, &callers)).collect::<Result<_, _>>()?;
+    let store = Store::open(&config.path(&config.state))?;
+    let mut listeners = Vec::new();
+    for settings in &config.listen {
+        listeners.push(Listener::bind(settings, &config).await?);
+    }
+    let portal = Rc::new(Portal { callers, mirror: Mirror::default(), store, subscriptions });
+    let mut terminated = signal(SignalKind::terminate())?;
+    let serving = async {
+        for at in 0..portal.subscriptions.len() {
+            let portal = Rc::clone(&portal);
+            spawn_local(async move { portal.subscriptions[at].send(&portal).await });
+        }
+        // Without the mirror, answers would lack parts.
+        let listening = async {
+            while !portal.mirror.is_known() {
+                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+            }
+            futures::future::join_all(listeners.into_iter().map(|listener| listener.serve(&portal))).await
+        };
+        tokio::select! {
+            () = portal.follow() => {}
+            _ = listening => {}
+            _ = tokio::signal::ctrl_c() => {}
+            _ = terminated.recv() => {}
+        }
+    };
+    LocalSet::new().run_until(serving).await;
+    Ok(())
+}
+
+impl Portal {
+    async fn follow(&self) {
+        let clients: Vec<&Client> = self.callers.values().map(|caller| &caller.client).collect();
+        let kinds = [&facts::KINDS[..], &[Kind::CatalogueEntry, Kind::Incident, Kind::Change]].concat();
+        let changed =
+            |change: Option<(Kind, String)>| self.subscriptions.iter().for_each(|one| one.note(self, change.clone()));
+        self.mirror.keep_following(&clients, &kinds, changed, |failure| log(&failure.to_string())).await;
+    }
+}
+
+fn log(text: &str) {
+    say(&format!("{} {}", verbund_texts::local(now()), verbund_view::clean_text(text)));
+}

@@ -1,0 +1,175 @@
+about-order = Bestellung { $order } ({ $step })
+about-order-key = den Bestellschlüssel von { $organisation } teilen
+order-state-waiting = wartet auf Freigabe
+order-state-providing = wird bereitgestellt
+order-state-active = aktiv
+order-state-ending = gekündigt
+order-state-retained = Daten aufbewahrt
+order-state-closed = beendet
+order-state-refused = abgelehnt
+order-state-withdrawn = zurückgezogen
+order-state-failed = gescheitert
+order-step-place = { $entry } bestellt, Tarif { $plan }
+order-step-change = Änderung beauftragt, Tarif { $plan }
+order-step-end = Rücknahme oder Kündigung
+order-step-release = Daten zum Löschen freigegeben
+order-step-approve = freigegeben
+order-step-refuse = abgelehnt
+order-step-access = Zugangsdaten hinterlegt
+order-step-provided = Dienst bereitgestellt
+order-step-fail = aufgegeben
+order-step-terminate = Kündigung durch den Anbieter
+order-step-stopped = Dienst angehalten
+order-step-cleared = Daten gelöscht
+order-step-usage = Verbrauch gemeldet: { $quantity } { $unit }
+order-step-exported = Daten exportiert
+order-step-drilled = Wiederherstellung erprobt
+order-due-approval = { $count ->
+    [one] eine Bestellung wartet auf Freigabe
+   *[other] { $count } Bestellungen warten auf Freigabe
+}
+order-due-providing = { $count ->
+    [one] ein Dienst ist bereitzustellen oder zu ändern
+   *[other] { $count } Dienste sind bereitzustellen oder zu ändern
+}
+order-due-access = { $count ->
+    [one] eine Bestellung braucht neue Zugangsdaten
+   *[other] { $count } Bestellungen brauchen neue Zugangsdaten
+}
+order-due-stopping = { $count ->
+    [one] ein Dienst ist anzuhalten
+   *[other] { $count } Dienste sind anzuhalten
+}
+order-due-clearing = { $count ->
+    [one] die Daten einer Bestellung sind zu löschen
+   *[other] die Daten von { $count } Bestellungen sind zu löschen
+}
+order-due-drill = { $count ->
+    [one] bei einer Bestellung wurde die Wiederherstellung seit 365 Tagen nicht erprobt
+   *[other] bei { $count } Bestellungen wurde die Wiederherstellung seit 365 Tagen nicht erprobt
+}
+order-not-a-user = Nur Benutzer einer Organisation können Dienste bestellen oder bereitstellen; dieser Schlüssel gehört zu keiner
+order-key-lacking = Die Organisation { $organisation } hat keinen Schlüssel für Bestellungen
+order-key-lacking-remedy = Ihr Administrator legt ihn an mit: verbund create order-key
+order-key-not-held = Sie haben den Schlüssel für die Bestellungen von { $organisation } nicht
+order-key-not-held-remedy = Sie brauchen die Rolle cloud-service-kunde oder cloud-service-anbieter. Führen Sie „verbund create order-key“ aus, und bitten Sie danach Ihren Administrator, das auch zu tun.
+order-key-lost-remedy = Bitten Sie einen Administrator, der ihn hat, diesen Befehl auszuführen. Hat ihn niemand mehr, ergänzen Sie --replace. Die versiegelten Teile vorhandener Bestellungen bleiben dann unlesbar, bis sie neu gesetzt werden.
+order-key-ask = Ihr Versiegelungsschlüssel ist eingetragen. Für den Bestellschlüssel von { $organisation } brauchen Sie die Rolle cloud-service-kunde oder cloud-service-anbieter. Danach führt Ihr Administrator aus: verbund create order-key
+order-key-holders = Diese Benutzer können die Bestellungen von { $organisation } lesen: { $users }
+order-key-replaced = Ein neuer Schlüssel hat den alten ersetzt. Frühere Inhaber können nicht lesen, was ab jetzt versiegelt wird; ändern Sie die Zugangsdaten, die sie kennen.
+order-key-others = Diese Benutzer haben den Schlüssel noch nicht: { $users }. Sie führen „verbund create order-key“ aus, danach ein Administrator noch einmal.
+order-part-large = Der Teil { $part } der Bestellung hat { $found } Bytes; erlaubt sind höchstens { $most }
+order-parameter-unknown = request.parameters enthält einen Parameter, den der Tarif { $plan } nicht hat; möglich: { $allowed }
+order-parameter-wrong = { $field } verlangt { $allowed }
+order-leitweg-id = request.leitwegId hat eine falsche Form oder falsche Prüfziffern; vergleichen Sie mit Ihren Unterlagen (Beispiel: 04011000-1234512345-06)
+order-repository = { $field } verlangt eine Registry mit Pfad, etwa registry.example/kiel/melde-db
+order-digest = { $field } ist für einen Import nötig und für einen Export nicht erlaubt
+order-values-choices = einen der Werte { $choices }
+order-values-boolean = true oder false
+order-values-integer = eine ganze Zahl
+order-values-text = einen Text
+order-values-length = einen Text mit einer Länge { $bounds }
+order-values-between = von { $least } bis { $most }
+order-values-from = von mindestens { $least }
+order-values-until = von höchstens { $most }
+order-other-customer = spec.customer ist { $customer }, Sie können aber nur für Ihre Organisation { $own } bestellen. Nennen Sie die Behörde, die den Dienst nutzt, in request.servedAuthority
+order-name-taken = Ein anderer Kunde hat schon eine Bestellung namens { $order }; wählen Sie einen anderen Namen
+order-other-entry = Die Bestellung { $order } gilt für { $entry }, und das lässt sich nicht ändern; wählen Sie für eine neue Bestellung einen anderen Namen
+order-no-plan = den Tarif { $plan } gibt es nicht; möglich: { $plans }
+order-faults = Die Bestellung { $order } wurde nicht gesendet: { $faults }
+order-needs-approval = Die Bestellung { $order } wartet auf eine Freigabe: verbund approve order { $order }
+order-nothing-due = Für die Bestellung { $order } ist nichts zu tun (Zustand: { $state }).
+order-needs-access = Die Bestellung { $order } hat noch keine Zugangsdaten; geben Sie sie mit --access DATEI an, oder stellen Sie den Dienst mit -f delivery.yaml bereit
+order-unreadable = Der Anbieter kann die Angaben nicht lesen; bitte senden Sie sie noch einmal
+order-no-transfer = Dieser Dienst hat keinen automatischen Export oder Import; bitte wenden Sie sich an den Service Desk
+order-other-registry = Das Repository muss in einer dieser Registries liegen: { $registries }
+order-transfer-failed = Die Übertragung zur oder von der Registry ist gescheitert; prüfen Sie Repository, Digest und Anmeldung, oder wenden Sie sich an den Service Desk
+order-waits-stopping = wartet, bis das Fachverfahren angehalten ist
+order-waits-clearing = wartet, bis diese Cluster bestätigen, dass sie keine Daten mehr haben: { $clusters }
+order-drilled = Die Daten wurden in { $seconds } s wiederhergestellt und geprüft; die Kopie ist gelöscht
+order-declined = abgelehnt: { $reason }
+delivery-one-document = die Datei muss genau ein Dokument enthalten
+delivery-faults = Die Bereitstellung passt nicht zum Fachverfahren { $workload } und zum Eintrag { $entry }
+delivery-pointer = { $at } findet nichts unter /spec. „verbund get workload NAME -o yaml“ zeigt das Dokument.
+delivery-parameter = { $at }: Kein Tarif hat den Parameter { $name }.
+delivery-plan = { $at }: Der Wert für den Tarif { $plan } fehlt.
+delivery-source = { $at } braucht genau eines von parameter, plans und order.
+delivery-secret-missing = Das Fachverfahren hat das Geheimnis { $secret }. Nennen Sie seine Schlüssel unter secrets, damit jede Bestellung eigene Werte bekommt.
+delivery-secret-unused = Das Fachverfahren braucht das Geheimnis { $secret } nicht. Entfernen Sie es aus secrets.
+delivery-secret-unknown = access nennt { $path }, das nicht unter secrets steht. Schreiben Sie es als GEHEIMNIS/SCHLÜSSEL.
+delivery-sealed-manifests = Das Fachverfahren hat versiegelte Manifeste, die sich nicht kopieren lassen. Nennen Sie seine Secrets stattdessen in spec.secrets.
+delivery-name-shared = Alle Bestellungen hätten den DNS-Namen bei { $at }. Ergänzen Sie unter set eine Zeile, die jeder einen eigenen gibt.
+delivery-foreign = Das Fachverfahren { $workload } gehört { $owner }; Sie können nur eines Ihrer eigenen Organisation kopieren
+delivery-other-order = Die Bestellung { $order } gilt für den Eintrag { $entry } von { $provider }; mit dieser Datei können Sie sie nicht bereitstellen
+delivery-no-job = Die Bereitstellung hat keinen Job { $job }; ergänzen Sie ihn unter jobs
+delivery-program-failed = { $program } ist gescheitert: { $reason }
+delivery-serving = Die Bestellungen von { $entry } werden als Kopien von { $workload } bereitgestellt. Strg-C beendet das; die Dienste laufen weiter.
+delivery-retry = Nächster Versuch in { $seconds } s.
+order-being-changed = { $state }, wird geändert
+order-change-waits = { $state }, Änderung wartet auf Freigabe
+order-means-waiting = Die Bestellung wartet, bis jemand bei { $provider } sie freigibt.
+order-means-providing = { $provider } stellt den Dienst gerade bereit.
+order-means-active = Der Dienst ist bereitgestellt.
+order-means-ending = Die Bestellung ist gekündigt. Der Dienst endet zum { $until }.
+order-means-retained = Der Dienst ist angehalten. { $provider } bewahrt die Daten bis { $until } auf.
+order-means-closed = Die Bestellung ist beendet.
+order-means-refused = { $provider } hat die Bestellung abgelehnt.
+order-means-withdrawn = Der Kunde hat die Bestellung zurückgezogen.
+order-means-failed = { $provider } konnte den Dienst nicht bereitstellen.
+order-plan-value = { $plan } (Version { $version })
+order-wanted = Beauftragte Änderung
+order-reason = Begründung des Anbieters
+order-consent = Standorte, die die Daten verarbeiten dürfen
+order-all-sites = alle geeigneten
+order-export = Letzter Export
+order-served-authority = Nutzende Behörde
+order-leitweg = Leitweg-ID
+order-reference = Bestellzeichen
+order-ground = Vergaberechtliche Grundlage
+order-export-to = Export nach
+order-import-from = Import aus
+order-request = Angaben des Kunden
+order-access = Zugangsdaten
+order-stays-sealed = Angaben und Zugangsdaten bleiben versiegelt: { $reason }
+order-access-form = schreiben Sie Namen mit ihren Werten, je einen pro Zeile, etwa „host: db.example“
+order-interrupted = abgebrochen; derselbe Befehl setzt die Arbeit fort
+order-release-hint = Um die Daten sofort löschen zu lassen: verbund delete order { $order } --accept data-loss
+confirm-reject-order = Die Bestellung { $order } oder ihre Änderung ablehnen? Alle Mitglieder können die Begründung lesen.
+confirm-end-order = Die Bestellung { $order } beenden? Das lässt sich nicht zurücknehmen.
+confirm-release-data = Alle Daten der Bestellung { $order } jetzt löschen lassen? Das lässt sich nicht zurücknehmen.
+confirm-order-stopped = Ist der Dienst der Bestellung { $order } angehalten, und bewahren Sie seine Daten auf?
+confirm-order-cleared = Haben Sie alle Daten der Bestellung { $order } gelöscht?
+confirm-replace-order-key = Den Schlüssel ersetzen? Wenn Sie den alten nicht haben, werden die versiegelten Teile vorhandener Bestellungen für Ihre Organisation unlesbar.
+value-order = BESTELLUNG
+value-unit = EINHEIT
+value-quantity = MENGE
+value-month = MONAT
+help-order = Bestellte Dienste bereitstellen und ihren Verbrauch melden
+help-order-serve = Alle Bestellungen eines Dienstes bereitstellen, bis Strg-C. Jede Bestellung erhält die Kopie eines Fachverfahrens. Ein Neustart setzt die Arbeit fort
+help-order-serve_file = Datei, die den Eintrag, das Fachverfahren und die Unterschiede je Bestellung nennt
+help-order-fulfil = Den nächsten Schritt des Anbieters für eine Bestellung tun. Ohne -f hält es Arbeit fest, die Sie selbst getan haben
+help-order-fulfil_name = Name der Bestellung
+help-order-fulfil_file = Die Arbeit wie „order serve“ tun, mit dessen Datei
+help-order-fulfil_access = Datei mit Adressen und Zugangsdaten für den Kunden, als Zeilen „Name: Wert“
+help-order-fulfil_drill = Die Daten der Bestellung in ein zweites Fachverfahren einspielen, prüfen und dieses wieder löschen
+help-order-report = Die Menge einer Einheit melden, die der Verbund nicht misst
+help-order-report_name = Name der Bestellung
+help-order-report_unit = Einheit eines Preises des Tarifs
+help-order-report_quantity = Menge des ganzen bisherigen Monats, etwa 12.5. Sie ersetzt die zuvor gemeldete
+help-order-report_month = Diesen abgeschlossenen Monat korrigieren, etwa 2027-01
+help-order-terminate = Als Anbieter kündigen. Der Dienst endet nach Kündigungsfrist und Mindestlaufzeit
+help-order-terminate_name = Name der Bestellung
+help-order-terminate_reason = Begründung, die alle Mitglieder lesen können
+help-order-approve = Als Anbieter eine Bestellung oder ihre Änderung freigeben
+help-order-approve_name = Name der Bestellung
+help-order-reject = Als Anbieter eine Bestellung oder ihre Änderung ablehnen
+help-order-reject_name = Name der Bestellung
+help-order-reject_reason = Begründung, die alle Mitglieder lesen können
+help-order-key = Den Bestellschlüssel Ihrer Organisation erhalten. Jeder Benutzer führt das einmal aus. Ein Administrator führt es danach aus, um den Schlüssel zu teilen, und nachdem ein Benutzer gegangen ist
+help-order-key_replace = Einen neuen Schlüssel anlegen, auch wenn Sie den alten nicht haben
+help-portal = Katalog und Bestellungen über HTTP für Shops und Broker anbieten
+help-portal_config = Datei mit Adressen, Clients und Ereignisempfängern des Portals
+help-portal_new-secret = Ein neues Geheimnis für einen Client und seinen Hash für die Datei ausgeben
+help-get_month = Nur die Abrechnungen dieses Monats, etwa 2027-01
+help-describe_month = Nur die Abrechnungen dieses Monats, etwa 2027-01
+help-delete_accept-loss = Bei einer Bestellung: ihre aufbewahrten Daten sofort löschen lassen

@@ -1,0 +1,141 @@
+//! The steps of an order: `verbund order`, `approve order`, `reject order`, `delete order` and `create order-key`.
+
+pub mod show;
+
+use std::path::Path;
+
+use serde_json::{Value, json};
+use verbund_model::catalogue::{OrderState, OrderStep};
+use verbund_operations::order::delivery::Delivery;
+use verbund_operations::order::fulfil::{self, Progress, Provider};
+use verbund_operations::order::sealed::Access;
+use verbund_operations::order::{self, Due, Found, key};
+use verbund_operations::{apply, catalogue};
+use verbund_view::{clean_text, offers, orders};
+
+use crate::app::App;
+use crate::cli::{Declining, Delete, Fulfil, OrderCommand};
+use crate::client::{Client, now, say};
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::t;
+
+pub async fn run(app: &App, command: OrderCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    match command {
+        OrderCommand::Serve { file } => serve(app, &file).await,
+        OrderCommand::Fulfil(options) => fulfil(app, &client, options).await,
+        OrderCommand::Report { name, unit, quantity, month } => {
+            app.change(&client, order::change(&name, OrderStep::Usage { unit, quantity, month })).await
+        }
+        OrderCommand::Approve { name, confirm } => {
+            let found = Found::read(&client, &name).await?;
+            say(&show::summary(&client, &found.order).await);
+            app.confirm(&t!("confirm-approve"), confirm.yes)?;
+            app.change(&client, found.step(OrderStep::Approve {})).await
+        }
+        OrderCommand::Reject(Declining { name, reason, confirm }) => {
+            let found = Found::read(&client, &name).await?;
+            app.confirm(&t!("confirm-reject-order", order = name.as_str()), confirm.yes)?;
+            app.change(&client, found.step(found.declining(reason))).await
+        }
+        OrderCommand::Terminate(Declining { name, reason, confirm }) => {
+            give_notice(app, &client, Found::read(&client, &name).await?, OrderStep::Terminate { reason }, confirm.yes)
+                .await
+        }
+        OrderCommand::Key { replace, confirm } => {
+            app.confirm(&t!("confirm-replace-order-key"), confirm.yes || !replace)?;
+            let report = key::set_up(&client, replace).await?;
+            app.output.value(&report, || report.lines().join("\n") + "\n")?;
+            Ok(if report.held { Exit::Ok } else { Exit::Waiting })
+        }
+    }
+}
+
+/// Withdraws an order or gives notice. Retained data is released only if the user accepts its loss.
+pub async fn delete(app: &App, client: &Client, delete: Delete) -> Result<Exit, Failure> {
+    let (name, yes) = (delete.name, delete.confirm.yes);
+    let mut found = Found::read(client, &name.parse()?).await?;
+    found.version = delete.resource_version.unwrap_or(found.version);
+    if !delete.accept_loss {
+        return give_notice(app, client, found, OrderStep::End {}, yes).await;
+    }
+    app.confirm(&t!("confirm-release-data", order = name.as_str()), yes)?;
+    app.change(client, found.step(OrderStep::ReleaseData {})).await
+}
+
+/// Ends an order, and says when its service stops.
+async fn give_notice(app: &App, client: &Client, found: Found, step: OrderStep, yes: bool) -> Result<Exit, Failure> {
+    let order = &found.order;
+    if order.state == OrderState::Active {
+        let (_, offer) = catalogue::offer(client, &order.entry, Some(&order.version)).await?;
+        say(&offers::periods(offer.terms));
+    }
+    let changes = matches!(order.state, OrderState::Waiting | OrderState::Providing | OrderState::Active);
+    app.confirm(&t!("confirm-end-order", order = order.name.as_str()), yes || !changes)?;
+    let exit = app.change(client, found.step(step)).await?;
+    let after = Found::read(client, &order.name).await?.order;
+    say(&orders::meaning(&after));
+    if after.state == OrderState::Retained && !after.is_over(now()) {
+        say(&t!("order-release-hint", order = after.name.as_str()));
+    }
+    Ok(exit)
+}
+
+async fn serve(app: &App, file: &Path) -> Result<Exit, Failure> {
+    let (delivery, (name, context)) = (Delivery::read(file)?, app.context()?);
+    let client = app.client_of(&name, context, app.paths()?).with_other_sites().await;
+    tokio::select! {
+        Err(failure) = Provider { client: &client, delivery: &delivery, tell: &tell }.serve() => Err(failure),
+        _ = tokio::signal::ctrl_c() => Ok(Exit::Ok),
+    }
+}
+
+/// Messages may contain what an agent or a customer wrote.
+fn tell(text: &str) {
+    say(&clean_text(text));
+}
+
+async fn fulfil(
+    app: &App,
+    client: &Client,
+    Fulfil { name, file, access, drill, confirm }: Fulfil,
+) -> Result<Exit, Failure> {
+    let progress = if let Some(file) = file {
+        let delivery = Delivery::read(&file)?;
+        let provider = Provider { client, delivery: &delivery, tell: &tell };
+        tokio::select! {
+            progress = async { if drill { provider.drill(&name).await } else { provider.finish(&name).await } } => progress?,
+            _ = tokio::signal::ctrl_c() => return Err(Failure::new(t!("order-interrupted")).exit_with(Exit::Unknown)),
+        }
+    } else {
+        let (access, mut found) = (access.as_deref().map(read_access).transpose()?, Found::read(client, &name).await?);
+        match Due::of(&found.order, now()) {
+            Some(Due::Stopping) => app.confirm(&t!("confirm-order-stopped", order = name.as_str()), confirm.yes)?,
+            Some(Due::Clearing) => app.confirm(&t!("confirm-order-cleared", order = name.as_str()), confirm.yes)?,
+            _ => {}
+        }
+        fulfil::by_hand(client, &mut found, access.as_ref()).await?
+    };
+    let (result, exit, text) = match progress {
+        Progress::Done(text) => ("done", Exit::Ok, format!("{name}: {text}")),
+        Progress::Declined(reason) => {
+            ("declined", Exit::Error, format!("{name}: {}", t!("order-declined", reason = reason)))
+        }
+        Progress::Waits(text) => ("waiting", Exit::Waiting, text),
+        Progress::Idle(text) => ("unchanged", Exit::Ok, text),
+    };
+    app.output.value(&json!({ "order": name, "result": result }), || text + "\n")?;
+    Ok(exit)
+}
+
+/// Reads names with their values. Numbers, such as a port, become texts.
+fn read_access(path: &Path) -> Result<Access, Failure> {
+    let is_plain = |value: &Value| !value.is_object() && !value.is_array() && !value.is_null();
+    match &apply::documents(path)?[..] {
+        [Value::Object(all)] if !all.is_empty() && all.values().all(is_plain) => {
+            Ok(all.iter().map(|(name, value)| (name.clone(), orders::value(value))).collect())
+        }
+        _ => Err(Failure::new(t!("file-form", path = path.display().to_string(), reason = t!("order-access-form")))),
+    }
+}

@@ -1,0 +1,94 @@
+//! Shows services, orders and statements, with what the stored resources lack.
+
+use verbund_client::from_resource;
+use verbund_model::catalogue::{MonthlyStatement, ServiceOrder};
+use verbund_model::view::{Kind, Resource};
+use verbund_operations::catalogue::Entry;
+use verbund_operations::catalogue::facts::Known;
+use verbund_operations::lists::Lists as _;
+use verbund_operations::order::key::OrderKeys;
+use verbund_operations::order::statement;
+use verbund_view::{Table, clean_text, focus, offers, orders};
+
+use crate::client::{Client, now, say};
+use crate::failure::Failure;
+use crate::output::print_bytes;
+use crate::t;
+
+/// Returns the reader's keys if the reader's organisation is a party to the order. Says why, if the reader lacks them.
+async fn keys(client: &Client, order: &ServiceOrder) -> Option<OrderKeys> {
+    client.own_organisation().await.filter(|own| [&order.customer, &order.provider].contains(&own))?;
+    let opened = OrderKeys::open(client).await;
+    opened.inspect_err(|failure| say(&t!("order-stays-sealed", reason = failure.problem()))).ok()
+}
+
+/// Replaces the sealed parts of an order by their content, if the reader can open them.
+pub async fn unseal(client: &Client, resource: &mut Resource) -> Result<(), Failure> {
+    keys(client, &from_resource(resource)?).await.map_or(Ok(()), |keys| keys.unseal(resource))
+}
+
+/// Describes an order with its requests, as a person must see it before approving it.
+pub async fn summary(client: &Client, order: &ServiceOrder) -> String {
+    with_requests(order, keys(client, order).await.as_ref())
+}
+
+fn with_requests(order: &ServiceOrder, keys: Option<&OrderKeys>) -> String {
+    let mut text = format!("{}\n\n{}", orders::meaning(order), orders::facts(order).render());
+    let wanted = order.wanted.iter().map(|wanted| (t!("order-wanted"), &wanted.request));
+    for (title, part) in [(t!("order-request"), &order.request)].into_iter().chain(wanted) {
+        if let Some(request) = keys.and_then(|keys| keys.request(order, part)) {
+            text += &section(&title, &orders::request(&request));
+        }
+    }
+    text
+}
+
+fn section(title: &str, table: &Table) -> String {
+    format!("\n{title}:\n{}", table.render())
+}
+
+/// Describes a service, an order or a statement. Returns `None` for other resources, and for drafts.
+pub async fn described(client: &Client, resource: &Resource) -> Result<Option<String>, Failure> {
+    Ok(match resource.kind {
+        Kind::CatalogueEntry => service(client, &from_resource(resource)?).await?,
+        Kind::Order => Some(order(client, &from_resource(resource)?).await?),
+        Kind::Statement => Some(costs(&from_resource(resource)?)),
+        _ => None,
+    })
+}
+
+async fn service(client: &Client, entry: &Entry) -> Result<Option<String>, Failure> {
+    let Some(offer) = &entry.offer else { return Ok(None) };
+    let facts = Known::read(client, Some(&entry.name)).await?.of(entry, offer);
+    Ok(Some(
+        clean_text(&format!("{}\n{}\n\n", offer.title, offer.summary))
+            + &offers::service(offer, &facts).render()
+            + &section(&t!("offer-plans"), &offers::plans(offer))
+            + &section(&t!("offer-service-level"), &offers::service_level(offer, &facts))
+            + &section(&t!("page-provider"), &offers::provider(offer, &facts)),
+    ))
+}
+
+async fn order(client: &Client, order: &ServiceOrder) -> Result<String, Failure> {
+    let keys = keys(client, order).await;
+    let mut text = with_requests(order, keys.as_ref());
+    if let Some(access) = keys.and_then(|keys| keys.access(order)) {
+        let mut table = Table::plain();
+        access.into_iter().for_each(|(name, value)| table.row(vec![name, value]));
+        text += &section(&t!("order-access"), &table);
+    }
+    let all =
+        client.selected(Kind::Statement, &format!("spec.order={}", order.name), |_: &MonthlyStatement| true).await?;
+    Ok(all.last().map_or_else(|| text.clone(), |last| format!("{text}\n{}", costs(last))))
+}
+
+fn costs(stored: &MonthlyStatement) -> String {
+    let statement = statement::at(stored, now());
+    format!("{}\n{}", orders::sums(&statement).render(), orders::lines(&statement).render())
+}
+
+/// Prints statements in the format FOCUS.
+pub async fn print_csv(client: &Client, resources: &[Resource]) -> Result<(), Failure> {
+    let statements = resources.iter().map(from_resource).collect::<Result<Vec<_>, _>>()?;
+    print_bytes(&focus::csv(client, &statements).await?)
+}

@@ -1,0 +1,25 @@
+//! `verbund portal`: serves the catalogue and orders to other portals, shops and brokers.
+
+use verbund_portal::{NewSecret, PortalConfig};
+
+use crate::app::App;
+use crate::cli::Portal;
+use crate::context::Contexts;
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::t;
+
+pub async fn run(app: &App, portal: Portal) -> Result<Exit, Failure> {
+    let Some(path) = portal.config else {
+        let new = NewSecret::generate();
+        app.output
+            .value(&new, || t!("portal-new-secret", secret = new.secret.as_str(), hash = new.hash.as_str()) + "\n")?;
+        return Ok(Exit::Ok);
+    };
+    let (config, contexts) = (PortalConfig::read(&path)?, Contexts::read(&app.paths()?.contexts())?);
+    let client = |context: &str| {
+        let (name, context) = contexts.choose(Some(context))?;
+        Ok(app.client_of(name, context.clone(), app.paths()?))
+    };
+    verbund_portal::run(config, client).await.map(|()| Exit::Ok)
+}

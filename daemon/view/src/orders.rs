@@ -1,0 +1,145 @@
+//! An order with its request and its monthly statements.
+
+use serde_json::Value;
+use verbund_model::catalogue::{MonthlyStatement, OrderState, ServiceOrder};
+use verbund_operations::order::request::OrderRequest;
+use verbund_operations::order::state_word;
+use verbund_texts::{age, listed, local, t};
+
+use crate::{Table, numbers};
+
+/// Returns the state of an order, and whether a change is under way.
+#[must_use]
+pub fn state(order: &ServiceOrder) -> String {
+    let state = state_word(order.state);
+    match &order.wanted {
+        Some(wanted) if wanted.approved => t!("order-being-changed", state = state),
+        Some(_) => t!("order-change-waits", state = state),
+        None => state,
+    }
+}
+
+/// Says what the state means, and what happens next.
+#[must_use]
+pub fn meaning(order: &ServiceOrder) -> String {
+    let (provider, until) = (order.provider.as_str(), order.until.map(local).unwrap_or_default());
+    match order.state {
+        OrderState::Waiting => t!("order-means-waiting", provider = provider),
+        OrderState::Providing => t!("order-means-providing", provider = provider),
+        OrderState::Active => t!("order-means-active"),
+        OrderState::Ending => t!("order-means-ending", until = until),
+        OrderState::Retained => t!("order-means-retained", provider = provider, until = until),
+        OrderState::Closed => t!("order-means-closed"),
+        OrderState::Refused => t!("order-means-refused", provider = provider),
+        OrderState::Withdrawn => t!("order-means-withdrawn"),
+        OrderState::Failed => t!("order-means-failed", provider = provider),
+    }
+}
+
+/// Returns what every member can see of an order.
+#[must_use]
+pub fn facts(order: &ServiceOrder) -> Table {
+    let plan = |plan: &str, version: String| t!("order-plan-value", plan = plan, version = version);
+    let drill = order.drill.map(|drill| format!("{} ({})", local(drill.at), age(u64::from(drill.seconds) * 1000)));
+    let all = [
+        (t!("column-entry"), Some(order.entry.to_string())),
+        (t!("column-plan"), Some(plan(order.plan.as_str(), order.version.to_string()))),
+        (
+            t!("order-wanted"),
+            order.wanted.as_ref().map(|wanted| plan(wanted.plan.as_str(), wanted.version.to_string())),
+        ),
+        (t!("page-provider"), Some(order.provider.to_string())),
+        (t!("column-customer"), Some(order.customer.to_string())),
+        (t!("column-state"), Some(state(order))),
+        (t!("column-since"), Some(local(order.since))),
+        (t!("column-until"), order.until.map(local)),
+        (t!("order-reason"), order.reason.as_ref().map(|reason| reason.replace('\n', " "))),
+        (
+            t!("order-consent"),
+            Some(if order.consent.is_empty() { t!("order-all-sites") } else { listed(&order.consent) }),
+        ),
+        (
+            t!("order-export"),
+            order.export.as_ref().map(|export| format!("{} (SHA-256 {})", local(export.at), export.digest)),
+        ),
+        (t!("offer-last-drill"), drill),
+    ];
+    present(all)
+}
+
+fn present(all: impl IntoIterator<Item = (String, Option<String>)>) -> Table {
+    let mut table = Table::plain();
+    all.into_iter().filter_map(|(name, value)| Some((name, value?))).for_each(|(name, value)| table.fact(name, value));
+    table
+}
+
+/// Returns a parameter's value as people type it.
+#[must_use]
+pub fn value(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}
+
+/// Returns a request without the logins in it.
+#[must_use]
+pub fn request(request: &OrderRequest) -> Table {
+    let parameters = request.parameters.iter().map(|(name, one)| format!("{name} = {}", value(one)));
+    present([
+        (t!("offer-parameters"), Some(listed(parameters))),
+        (t!("order-served-authority"), request.served_authority.clone()),
+        (t!("order-leitweg"), request.leitweg_id.clone()),
+        (t!("order-reference"), request.reference.clone()),
+        (t!("order-ground"), request.ground.clone()),
+        (t!("order-export-to"), request.export.as_ref().map(|to| to.repository.clone())),
+        (t!("order-import-from"), request.import.as_ref().map(|from| from.repository.clone())),
+    ])
+}
+
+#[must_use]
+pub fn availability(statement: &MonthlyStatement) -> String {
+    statement.availability.map_or_else(|| t!("offer-unmeasured"), numbers::percent)
+}
+
+/// Returns the sums of a statement.
+#[must_use]
+pub fn sums(statement: &MonthlyStatement) -> Table {
+    let state =
+        if statement.closed { t!("statement-closed") } else { t!("statement-running", until = local(statement.until)) };
+    let downtime =
+        |millis| statement.availability.map(|_| if millis == 0 { t!("statement-no-downtime") } else { age(millis) });
+    present([
+        (t!("column-month"), Some(format!("{} ({state})", statement.month))),
+        (t!("page-provider"), Some(statement.provider.to_string())),
+        (t!("column-customer"), Some(statement.customer.to_string())),
+        (t!("column-net-costs"), Some(numbers::euros(statement.total))),
+        (t!("column-availability"), Some(availability(statement))),
+        (t!("statement-downtime"), downtime(statement.downtime_millis)),
+        (t!("statement-planned"), downtime(statement.planned_downtime_millis)),
+    ])
+}
+
+/// Returns a row for each line of a statement.
+#[must_use]
+pub fn lines(statement: &MonthlyStatement) -> Table {
+    let heading = [
+        t!("statement-unit"),
+        t!("column-plan"),
+        t!("statement-quantity"),
+        t!("statement-price"),
+        t!("column-net-costs"),
+    ];
+    let mut table = Table::new(heading.into());
+    for line in &statement.lines {
+        let unit = numbers::unit(&line.unit);
+        table.row(vec![
+            line.corrects.map_or_else(
+                || unit.clone(),
+                |month| t!("statement-correction", unit = unit.as_str(), month = month.to_string()),
+            ),
+            t!("order-plan-value", plan = line.plan.as_str(), version = line.version.to_string()),
+            numbers::quantity(line.quantity),
+            numbers::euros(line.price),
+            numbers::euros(line.cost),
+        ]);
+    }
+    table
+}

@@ -1,0 +1,265 @@
+//! Orders: the steps of customers and providers, and the states in which they are possible.
+
+mod meter;
+mod ties;
+
+use std::collections::BTreeSet;
+
+use verbund_model::catalogue::{
+    Approval, LifeCycle, Offer, OfferVersion, OrderExport, OrderName, OrderState, OrderStep, OrderTerms, RestoreDrill,
+    SealedPart, ServiceOrder, WantedChange,
+};
+use verbund_model::local::months_later;
+use verbund_model::phrase::{self, Phrase};
+use verbund_model::resource::{CatalogueEntry, Consent, Millis, Site, Workload};
+use verbund_model::{Accepted, CatalogueName, OrgName, PlanName, Refusal, SiteName};
+
+use super::form;
+use super::sealing::check_sealed_keys;
+use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
+use crate::limits::{MAX_LIST, MAX_ORDERS, MAX_SEALED_PART_BYTES};
+use crate::object::label;
+
+const DAY: Millis = 24 * 60 * 60 * 1000;
+
+impl CommandContext<'_> {
+    pub(crate) fn order(&mut self, name: &OrderName, step: &OrderStep) -> Decision {
+        if let OrderStep::Place { customer, entry, version, plan, consent, request } = step {
+            let placed = self.placed(name, customer, (entry, version, plan), consent, request)?;
+            self.put_order(placed);
+            return Ok(self.changed());
+        }
+        let found = self.existing::<ServiceOrder>(name)?;
+        let (version, order) = (found.version, found.value.clone());
+        if let OrderStep::Usage { unit, quantity, month } = step {
+            return self.report_usage(&order, unit, *quantity, *month);
+        }
+        let next = self.after(&order, step)?;
+        if next == order {
+            return Ok(Accepted::Unchanged { version });
+        }
+        if next.consent != order.consent && self.state.workload(name).is_some() {
+            self.put(Consent { customer: next.customer.clone(), workload: name.clone(), sites: next.consent.clone() });
+        }
+        self.put_order(next);
+        Ok(self.changed())
+    }
+
+    /// Stores an order. Deletes the versions that only its former content needed.
+    fn put_order(&mut self, order: ServiceOrder) {
+        let before = self.state.order(&order.name).map(|held| held.value.entry.clone());
+        self.put(order);
+        before.iter().for_each(|entry| self.forget_versions(entry));
+    }
+
+    /// Returns the order after a step. Fails if its state does not allow the step.
+    fn after(&self, order: &ServiceOrder, step: &OrderStep) -> Result<ServiceOrder, Refusal> {
+        use {OrderState as O, OrderStep as S};
+        let (name, now, same) = (&order.name, self.now, order.clone());
+        let checked = |reason: &String| form::text("reason", reason, true).map(|()| Some(reason.clone()));
+        let is_over = || match order.until.filter(|until| *until > now) {
+            Some(until) => Err(conflict(phrase::order_runs_until(name, Phrase::Time(until)))),
+            None => Ok(()),
+        };
+        let wanted = order.wanted.as_ref().filter(|_| order.serves(now));
+        Ok(match (step, order.state, wanted) {
+            (S::Change { version, plan, consent, request }, ..) if order.serves(now) => {
+                let wanted = Some(self.wanted(order, version, plan, request)?);
+                ServiceOrder { wanted, consent: self.checked_consent(consent)?, reason: None, ..same }
+            }
+            (S::End {}, O::Waiting, _) => self.entering(order, O::Withdrawn, None),
+            (S::End {}, O::Providing | O::Active, _) => self.ending(order),
+            (S::End {}, state, _) if state.is_final() || matches!(state, O::Ending | O::Retained) => same,
+            (S::ReleaseData {}, O::Retained, _) => ServiceOrder { until: order.until.min(Some(now)), ..same },
+
+            (S::Approve {}, O::Waiting, _) => self.entering(order, O::Providing, None),
+            (S::Approve {}, _, Some(wanted)) => {
+                ServiceOrder { wanted: Some(WantedChange { approved: true, ..wanted.clone() }), ..same }
+            }
+            (S::Refuse { reason }, O::Waiting, _) => {
+                ServiceOrder { reason: checked(reason)?, ..self.entering(order, O::Refused, None) }
+            }
+            (S::Refuse { reason }, _, Some(_)) => ServiceOrder { reason: checked(reason)?, wanted: None, ..same },
+            (S::SetAccess { access }, state, _) if state == O::Providing || order.serves(now) => {
+                self.check_sealed_part("access", access, [&order.customer, &order.provider])?;
+                ServiceOrder { access: Some(access.clone()), ..same }
+            }
+            (S::Provided {}, O::Providing, _) if order.access.is_none() => {
+                return Err(conflict(phrase::order_lacks_access(name)));
+            }
+            (S::Provided {}, O::Providing, _) => {
+                ServiceOrder { activated: Some(now), ..self.entering(order, O::Active, None) }
+            }
+            (S::Provided {}, _, Some(wanted)) => {
+                self.check_room_for_lines(name)?;
+                let WantedChange { version, plan, request, .. } = wanted.clone();
+                let shared_workload = self.state.offer(&order.entry, &version).and_then(|offer| offer.workload);
+                ServiceOrder { version, plan, request, shared_workload, wanted: None, ..same }
+            }
+            (S::Fail { reason }, O::Providing, _) => {
+                ServiceOrder { reason: checked(reason)?, ..self.entering(order, O::Failed, None) }
+            }
+            (S::Terminate { reason }, O::Active, _) => ServiceOrder { reason: checked(reason)?, ..self.ending(order) },
+            (S::Stopped {}, O::Ending, _) => {
+                is_over()?;
+                if self.state.workload(name).is_some() {
+                    return Err(conflict(phrase::order_has_workload(name)));
+                }
+                self.entering(order, O::Retained, Some(now + self.retention(order)))
+            }
+            (S::Cleared {}, O::Retained, _) => is_over().map(|()| self.entering(order, O::Closed, None))?,
+            (S::Exported { digest }, ..) if order.serves(now) => {
+                ServiceOrder { export: Some(OrderExport { digest: *digest, at: now }), ..same }
+            }
+            (S::Drilled { seconds }, ..) if order.serves(now) => {
+                ServiceOrder { drill: Some(RestoreDrill { at: now, seconds: *seconds }), ..same }
+            }
+            _ => return Err(not_possible(order)),
+        })
+    }
+
+    /// Returns the order in another state. Access data and a wanted change stay only while there is a service.
+    fn entering(&self, order: &ServiceOrder, state: OrderState, until: Option<Millis>) -> ServiceOrder {
+        let mut next = ServiceOrder { state, since: self.now, until, ..order.clone() };
+        if !next.serves(self.now) {
+            (next.access, next.wanted) = (None, None);
+        }
+        next
+    }
+
+    /// Returns the order after notice was given. The periods count only if it is active, between two members.
+    fn ending(&self, order: &ServiceOrder) -> ServiceOrder {
+        if !self.is_member(&order.provider) && self.state.workload(&order.name).is_none() {
+            return self.entering(order, OrderState::Closed, None);
+        }
+        let binds = self.is_member(&order.provider) && self.is_member(&order.customer);
+        let until = order.activated.filter(|_| binds).map_or(self.now, |activated| {
+            let terms = self.terms(order);
+            months_later(activated, terms.minimum_months).max(self.now + u64::from(terms.notice_days) * DAY)
+        });
+        self.entering(order, OrderState::Ending, Some(until))
+    }
+
+    fn terms(&self, order: &ServiceOrder) -> OrderTerms {
+        self.state.offer(&order.entry, &order.version).map(|offer| offer.terms).unwrap_or_default()
+    }
+
+    /// Returns how long the data is kept. An order that was never active has none.
+    fn retention(&self, order: &ServiceOrder) -> Millis {
+        order.activated.map_or(0, |_| u64::from(self.terms(order).retention_days) * DAY)
+    }
+
+    fn is_member(&self, organisation: &OrgName) -> bool {
+        self.state.organisation(organisation).is_some_and(|found| found.value.standing.is_member())
+    }
+
+    /// Returns a new order.
+    fn placed(
+        &self,
+        name: &OrderName,
+        customer: &OrgName,
+        (entry, version, plan): (&CatalogueName, &OfferVersion, &PlanName),
+        consent: &BTreeSet<SiteName>,
+        request: &SealedPart,
+    ) -> Result<ServiceOrder, Refusal> {
+        let is_again = |old: &ServiceOrder| old.customer == *customer && old.state.is_abandoned();
+        if !self.state.order(name).is_some_and(|old| is_again(&old.value)) {
+            self.absent::<ServiceOrder>(name)?;
+            within(phrase::orders_of_organisation, self.state.index.counts_of(customer).orders + 1, MAX_ORDERS)?;
+        }
+        self.absent::<Workload>(name)?;
+        let (provider, offer) = self.orderable(entry, version)?;
+        let state =
+            if approval(&offer, plan)? == Approval::Manual { OrderState::Waiting } else { OrderState::Providing };
+        self.check_sealed_part("request", request, [customer, provider])?;
+        Ok(ServiceOrder {
+            name: name.clone(),
+            customer: customer.clone(),
+            entry: entry.clone(),
+            version: version.clone(),
+            plan: plan.clone(),
+            consent: self.checked_consent(consent)?,
+            request: request.clone(),
+            provider: provider.clone(),
+            shared_workload: offer.workload,
+            state,
+            since: self.now,
+            until: None,
+            activated: None,
+            reason: None,
+            access: None,
+            wanted: None,
+            export: None,
+            drill: None,
+        })
+    }
+
+    /// Returns the provider and the offer of an entry. Fails unless this version can be ordered now.
+    fn orderable(&self, entry: &CatalogueName, version: &OfferVersion) -> Result<(&OrgName, Offer), Refusal> {
+        self.existing::<CatalogueEntry>(entry)?;
+        let (found, offer) = self.state.offered(entry).ok_or_else(|| conflict(phrase::entry_is_draft(entry)))?;
+        self.state.check_organisation(&found.organisation)?;
+        if offer.version != *version {
+            return Err(conflict(phrase::other_version(entry, &offer.version)));
+        }
+        if offer.life_cycle(self.now) != LifeCycle::Orderable {
+            let last = offer.orderable_until.unwrap_or(offer.supported_until);
+            return Err(conflict(phrase::orderable_between(entry, offer.orderable_from, last)));
+        }
+        Ok((&found.organisation, offer))
+    }
+
+    /// Returns a change within the order's version, or to the present version of the same provider's entry.
+    fn wanted(
+        &self,
+        order: &ServiceOrder,
+        version: &OfferVersion,
+        plan: &PlanName,
+        request: &SealedPart,
+    ) -> Result<WantedChange, Refusal> {
+        self.state.check_organisation(&order.provider)?;
+        let offer = match self.state.offer(&order.entry, version).filter(|_| *version == order.version) {
+            Some(offer) => offer,
+            None => match self.orderable(&order.entry, version)? {
+                (provider, offer) if *provider == order.provider => offer,
+                (other, _) => return Err(conflict(phrase::entry_of_another(&order.entry, other))),
+            },
+        };
+        let approved = approval(&offer, plan)? == Approval::Automatic;
+        self.check_sealed_part("request", request, [&order.customer, &order.provider])?;
+        Ok(WantedChange { version: version.clone(), plan: plan.clone(), request: request.clone(), approved })
+    }
+
+    fn checked_consent(&self, sites: &BTreeSet<SiteName>) -> Result<BTreeSet<SiteName>, Refusal> {
+        within(|| phrase::number_of("consent"), sites.len() as u64, MAX_LIST)?;
+        sites.iter().try_for_each(|site| self.existing::<Site>(site).map(drop))?;
+        Ok(sites.clone())
+    }
+
+    /// Fails unless a part is sealed for the present keys of exactly these organisations.
+    fn check_sealed_part(&self, field: &str, part: &SealedPart, parties: [&OrgName; 2]) -> Result<(), Refusal> {
+        within(|| phrase::ciphertext_bytes(field), part.ciphertext.0.len() as u64, MAX_SEALED_PART_BYTES)?;
+        check_sealed_keys(field, part.recipients.values())?;
+        for party in parties {
+            let key =
+                self.state.organisation_key(party).ok_or_else(|| conflict(phrase::lacks_organisation_key(party)))?;
+            let is_current = part.recipients.get(party).is_some_and(|recipient| recipient.key == key.value.key);
+            if !is_current || part.recipients.keys().any(|name| !parties.contains(&name)) {
+                return Err(invalid(field, phrase::sealed_for_parties()));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns whether a plan needs approval. Fails if the offer does not have it.
+fn approval(offer: &Offer, name: &PlanName) -> Result<Approval, Refusal> {
+    offer.plan(name).map(|plan| plan.approval).ok_or_else(|| {
+        let all: Vec<&str> = offer.plans.iter().map(|plan| plan.name.as_str()).collect();
+        invalid("plan", phrase::no_such_plan(name, all.join(", ")))
+    })
+}
+
+fn not_possible(order: &ServiceOrder) -> Refusal {
+    conflict(phrase::step_not_possible(label::<ServiceOrder>(&order.name), order.state.as_str()))
+}

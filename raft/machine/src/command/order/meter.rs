@@ -1,0 +1,300 @@
+//! Keeps the statements of orders: at each change of an order or its workload, and at the end of each month.
+
+use std::collections::BTreeSet;
+
+use verbund_model::catalogue::{
+    Decimal, Health, Measure, Meter, MonthlyStatement, OrderName, OrderState, ServiceOrder, StatementLine, Unit,
+};
+use verbund_model::local::Month;
+use verbund_model::phrase::{self};
+use verbund_model::resource::{CopyPhase, CopyRole, Incident, Millis, PlacedCopy};
+use verbund_model::{Accepted, Command, Refusal, UnitName, WorkloadName};
+
+use crate::command::offer_form::between;
+use crate::command_context::{CommandContext, Decision, invalid, within};
+use crate::index::Due;
+use crate::limits::{CLOSING_BATCH, MAX_PRICES, MAX_STATEMENT_LINES, PLANNED_DOWNTIME};
+use crate::object::{Object, label};
+use crate::state::State;
+
+impl State {
+    /// Returns true if [`Command::CloseMonth`] would change something at `now`.
+    #[must_use]
+    pub fn has_month_to_close(&self, now: Millis) -> bool {
+        self.index.orders.due.get_min().is_some_and(|(at, _)| *at <= now)
+    }
+
+    fn open_statement(&self, order: &OrderName) -> Option<&MonthlyStatement> {
+        let month = self.index.orders.open_months.get(order)?;
+        self.statement(&(order.clone(), *month)).map(|held| &held.value)
+    }
+
+    /// Returns the order's statement for the month of `now`, without storing the months that have ended before.
+    fn running_statement(&self, order: &OrderName, now: Millis) -> Option<MonthlyStatement> {
+        let mut statement = self.open_statement(order)?.clone();
+        while statement.month.end() <= now {
+            statement = statement.close()?;
+        }
+        Some(statement)
+    }
+
+    fn copies_of(&self, workload: &WorkloadName) -> &[PlacedCopy] {
+        self.placement(workload).map_or(&[], |found| &found.value.copies)
+    }
+}
+
+impl CommandContext<'_> {
+    /// Updates the meters of the orders that this entry affects.
+    pub(crate) fn settle_meters(&mut self) {
+        let orders = &self.state.index.orders;
+        if orders.open_months.is_empty() && !matches!(self.author.statement.command, Command::Order { .. }) {
+            return;
+        }
+        let mut names = BTreeSet::new();
+        let mut add = |workload: &WorkloadName| names.extend(orders.sharing.of(workload).update(workload.clone()));
+        for event in &self.events {
+            match &event.object {
+                Object::Order(held) => add(&held.value.name),
+                Object::Workload(held) => add(&held.value.name),
+                Object::Placement(held) => add(&held.value.workload),
+                Object::Presence(held) => {
+                    let clusters = self.state.clusters_of(&held.value.site);
+                    clusters.flat_map(|cluster| self.state.index.copies.of(&cluster)).for_each(|name| add(&name));
+                }
+                _ => {}
+            }
+        }
+        names.iter().for_each(|name| self.settle_meter(name));
+    }
+
+    fn settle_meter(&mut self, name: &OrderName) {
+        let Some(order) = self.state.order(name).map(|held| &held.value) else { return };
+        let running = self.state.running_statement(name, self.now);
+        let before = running.as_ref().and_then(|statement| statement.meter.as_ref());
+        let meter = self.meter_of(order, before);
+        if meter.as_ref() == before {
+            return;
+        }
+        let is_first = running.is_none() && order.activated == Some(self.now);
+        let mut statement = running.unwrap_or_else(|| empty_statement(order, self.now));
+        statement.advance(self.now);
+        statement.provider = order.provider.clone();
+        if let Some(meter) = &meter
+            && !statement.lines.iter().any(|line| line.is_of(&order.provider, meter))
+        {
+            statement.lines.extend(self.lines_of(order, is_first));
+        }
+        statement.meter = meter;
+        self.put_statement(statement);
+    }
+
+    /// Closes the order's statements whose month is over, and stores that of the running month.
+    fn put_statement(&mut self, mut statement: MonthlyStatement) {
+        self.close_months(&statement.order);
+        statement.advance(self.now);
+        self.put(statement);
+    }
+
+    fn close_months(&mut self, order: &OrderName) {
+        while let Some(mut over) = self.state.open_statement(order).filter(|one| one.month.end() <= self.now).cloned() {
+            let next = over.close();
+            self.put(over);
+            next.into_iter().for_each(|next| self.put(next));
+        }
+    }
+
+    /// Returns a line for each price of the order's plan. Only the first plan charges `once`.
+    fn lines_of(&self, order: &ServiceOrder, is_first: bool) -> Vec<StatementLine> {
+        let plan = self.state.offer(&order.entry, &order.version).and_then(|offer| offer.plan(&order.plan).cloned());
+        let prices = plan.into_iter().flat_map(|plan| plan.prices);
+        let lines = prices.filter_map(|price| {
+            let is_once = Unit::named(&price.unit) == Some(Unit::Once);
+            (is_first || !is_once).then(|| StatementLine {
+                provider: order.provider.clone(),
+                version: order.version.clone(),
+                plan: order.plan.clone(),
+                unit: price.unit,
+                price: price.euros,
+                corrects: None,
+                measure: Measure(if is_once { Decimal::SCALE } else { 0 }),
+                quantity: Decimal::ZERO,
+                cost: Decimal::ZERO,
+            })
+        });
+        lines.collect()
+    }
+
+    /// Returns what counts for an order from now on. Nothing does while its provider is excluded.
+    fn meter_of(&self, order: &ServiceOrder, before: Option<&Meter>) -> Option<Meter> {
+        let (service_until, storage_until) = match order.state {
+            _ if order.activated.is_none() || !self.is_member(&order.provider) => return None,
+            OrderState::Active => (None, None),
+            OrderState::Ending => (order.until, order.until.map(|until| until + self.retention(order))),
+            OrderState::Retained => (Some(order.since), order.until),
+            _ => return None,
+        };
+        let own = self.state.living(&order.name).ok();
+        let copies = self.state.copies_of(&order.name);
+        let count = |roles: &[CopyRole]| copies.iter().filter(|copy| roles.contains(&copy.role)).count() as u64;
+        let (active, storing) = (count(&[CopyRole::Active]), count(&[CopyRole::Active, CopyRole::Standby]));
+        let amounts = own.map(|workload| workload.spec.requirements.amounts.clone()).unwrap_or_default();
+        let storage_bytes = match before {
+            // The volumes stay after the workload is deleted.
+            Some(before) if own.is_none() && !order.serves(self.now) => before.storage_bytes,
+            _ => amounts.storage_bytes.saturating_mul(storing),
+        };
+        Some(Meter {
+            version: order.version.clone(),
+            plan: order.plan.clone(),
+            service_until,
+            storage_until,
+            cpu_millis: amounts.cpu_millis.saturating_mul(active),
+            memory_bytes: amounts.memory_bytes.saturating_mul(active),
+            storage_bytes,
+            health: self.health_of(order, before),
+            planned_until: before.map_or(0, |before| self.planned_until(before)),
+        })
+    }
+
+    fn health_of(&self, order: &ServiceOrder, before: Option<&Meter>) -> Health {
+        let workload = order.shared_workload.as_ref().unwrap_or(&order.name);
+        let is_up = |copy: &PlacedCopy| {
+            let is_gone = self.is_lost(&copy.cluster) || self.state.is_at_excluded_site(&copy.cluster);
+            copy.role == CopyRole::Active && copy.phase == CopyPhase::Ready && !is_gone
+        };
+        // Deleting the workload must not hide an outage.
+        let is_measured =
+            self.state.workload(workload).is_some() || before.is_some_and(|before| before.health != Health::Unmeasured);
+        match (is_measured, self.state.copies_of(workload).iter().any(is_up)) {
+            (false, _) => Health::Unmeasured,
+            (true, true) => Health::Up,
+            (true, false) => Health::Down,
+        }
+    }
+
+    /// Returns until when downtime is planned. A change or move of a running service allows some; a loss ends that.
+    fn planned_until(&self, before: &Meter) -> Millis {
+        use Command as C;
+        match self.author.statement.command {
+            C::ApplyWorkload { .. } | C::Relocate { .. } | C::Failback { .. } | C::StartDrill { .. }
+                if before.health == Health::Up =>
+            {
+                self.now + PLANNED_DOWNTIME
+            }
+            C::SubmitVerdict { .. } | C::PlanNext { .. } | C::Failover { .. } => 0,
+            _ => before.planned_until,
+        }
+    }
+
+    /// Fails if the running statement could not take the lines of another plan.
+    pub(super) fn check_room_for_lines(&self, order: &OrderName) -> Result<(), Refusal> {
+        let lines = self.state.running_statement(order, self.now).map_or(0, |statement| statement.lines.len());
+        within(phrase::statement_lines, lines as u64 + MAX_PRICES, MAX_STATEMENT_LINES)
+    }
+
+    /// Sets the quantity of a reported unit for a whole month. For a closed month, the running statement gets the difference.
+    pub(super) fn report_usage(
+        &mut self,
+        order: &ServiceOrder,
+        unit: &UnitName,
+        quantity: Decimal,
+        month: Option<Month>,
+    ) -> Decision {
+        between("quantity", quantity, i32::MAX)?;
+        if order.activated.is_none() || (month.is_none() && order.state.is_final()) {
+            return Err(super::not_possible(order));
+        }
+        let running = self.state.running_statement(&order.name, self.now);
+        let mut running = running.unwrap_or_else(|| empty_statement(order, self.now));
+        let corrects = month.filter(|month| *month != running.month);
+        let (mut line, billed) = self.reported_so_far(&running, unit, corrects)?;
+        if billed == quantity.millionths() {
+            return Ok(Accepted::Unchanged { version: self.existing::<ServiceOrder>(&order.name)?.version });
+        }
+        line.corrects = corrects;
+        let at = running
+            .lines
+            .iter()
+            .rposition(|one| one.unit == *unit && one.corrects == corrects && one.plan == line.plan);
+        match at.and_then(|at| running.lines.get_mut(at)) {
+            Some(found) => found.measure.0 += quantity.millionths() - billed,
+            None => {
+                within(phrase::statement_lines, running.lines.len() as u64 + 1, MAX_STATEMENT_LINES)?;
+                running.lines.push(StatementLine { measure: Measure(quantity.millionths() - billed), ..line });
+            }
+        }
+        self.put_statement(running);
+        Ok(self.changed())
+    }
+
+    /// Returns the last line of a reported unit in a month, and the month's quantity with all corrections in millionths.
+    fn reported_so_far(
+        &self,
+        running: &MonthlyStatement,
+        unit: &UnitName,
+        closed: Option<Month>,
+    ) -> Result<(StatementLine, i128), Refusal> {
+        let key = |month| (running.order.clone(), month);
+        let month = closed.unwrap_or(running.month);
+        let missing = || Refusal::NotFound { what: label::<MonthlyStatement>(&key(month)) };
+        let earlier =
+            (month < running.month).then(|| self.state.tables.statements.range(key(month)..key(running.month)));
+        let all: Vec<&MonthlyStatement> =
+            earlier.into_iter().flatten().map(|(_, held)| &held.value).chain([running]).collect();
+        let first = all.first().filter(|first| first.month == month).ok_or_else(missing)?;
+        let is_own =
+            |line: &&StatementLine| line.unit == *unit && line.corrects.is_none() && line.provider == running.provider;
+        let line = first.lines.iter().rfind(is_own).filter(|_| Unit::named(unit).is_none());
+        let line = line.ok_or_else(|| invalid("unit", phrase::unit_not_reported(unit)))?;
+        let lines =
+            all.iter().flat_map(|one| one.lines.iter().filter(|line| line.corrects.unwrap_or(one.month) == month));
+        let own = lines.filter(|line| line.unit == *unit && line.provider == running.provider);
+        Ok((line.clone(), own.map(|line| line.measure.0).sum()))
+    }
+
+    /// Does the next part of the work that time has made due.
+    pub(crate) fn close_month(&mut self) -> Accepted {
+        let due = self.state.index.orders.due.iter().take_while(|(at, _)| *at <= self.now).take(CLOSING_BATCH);
+        let due: Vec<Due> = due.map(|(_, due)| due.clone()).collect();
+        for one in &due {
+            match one {
+                Due::Closing(order) => self.close_months(order),
+                Due::Statement(order, month) => self.delete::<MonthlyStatement>(&(order.clone(), *month)),
+                Due::Order(name) => self.forget_order(name),
+            }
+        }
+        if due.is_empty() { Accepted::Unchanged { version: self.state.federation().version } } else { self.changed() }
+    }
+
+    /// Deletes an order with everything that is left of it, so that its name is free again.
+    fn forget_order(&mut self, name: &OrderName) {
+        let Some(order) = self.state.order(name).map(|held| held.value.clone()) else { return };
+        let later = self.state.tables.statements.range((name.clone(), Month::of(order.since))..);
+        let later: Vec<_> = later.map(|(key, _)| key.clone()).take_while(|(of, _)| of == name).collect();
+        later.iter().for_each(|key| self.delete::<MonthlyStatement>(key));
+        if self.state.workload(name).is_none() {
+            self.state.index.incidents.of(name).iter().for_each(|incident| self.delete::<Incident>(incident));
+        }
+        self.delete::<ServiceOrder>(name);
+        self.forget_versions(&order.entry);
+    }
+}
+
+fn empty_statement(order: &ServiceOrder, now: Millis) -> MonthlyStatement {
+    MonthlyStatement {
+        order: order.name.clone(),
+        month: Month::of(now),
+        customer: order.customer.clone(),
+        provider: order.provider.clone(),
+        entry: order.entry.clone(),
+        closed: false,
+        until: now,
+        lines: Vec::new(),
+        total: Decimal::ZERO,
+        measured_millis: 0,
+        planned_downtime_millis: 0,
+        downtime_millis: 0,
+        availability: None,
+        meter: None,
+    }
+}

@@ -1,0 +1,190 @@
+//! A country in which `b` offers a service and `kost` orders it.
+
+use serde_json::Value;
+use verbund_model::catalogue::{MonthlyStatement, OrderState, OrderStep, SealedPart, ServiceOrder};
+use verbund_model::resource::{
+    ClusterSpec, CopyPhase, CopyReport, Der, FailoverAuthority, Millis, Mode, Network, OrganisationKey, Recipient,
+    UserRole, WorkloadSpec,
+};
+use verbund_model::{Accepted, Command, Document, WrittenResource};
+
+use crate::country::{Country, cluster_spec, spec};
+use crate::support::build::name;
+use crate::support::keys::Signer;
+
+pub const DAY: Millis = 24 * 60 * 60 * 1000;
+
+pub struct Market {
+    pub country: Country,
+    pub customer: Signer,
+    pub provider: Signer,
+}
+
+pub fn publish(entry: &str, document: &Value) -> Command {
+    let document = Document::from_value(document).unwrap();
+    Command::ApplyCatalogueEntry { name: name(entry), organisation: name("b"), schema_version: 2, document }
+}
+
+pub fn order(step: OrderStep) -> Command {
+    Command::Order { name: name("db"), step }
+}
+
+/// Returns a workload with 1 CPU and 10 GiB of storage that keeps the promises of the sample offer.
+pub fn ordered_spec() -> WorkloadSpec {
+    let mut wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
+    wanted.requirements.networks = [Network::Landesnetz].into();
+    wanted.requirements.amounts.storage_bytes = 10 << 30;
+    wanted
+}
+
+pub fn workload(organisation: &str, customer: Option<&str>, spec: WorkloadSpec) -> Command {
+    let (organisation, customer) = (name(organisation), customer.map(name));
+    Command::ApplyWorkload { name: name("db"), organisation, customer, spec, expect: None, emergency: None }
+}
+
+impl Market {
+    pub fn new() -> Self {
+        let mut country = Country::new();
+        country.f.switch_all_on();
+        for (site, chef) in ["nord", "site-b", "site-c"].into_iter().zip(country.chefs.clone()) {
+            let (cluster, spec) =
+                (format!("c-{site}"), ClusterSpec { networks: [Network::Landesnetz].into(), ..cluster_spec() });
+            let agent_key = country.agent(&cluster).key;
+            country.f.act(&chef, Command::ApplyCluster { name: name(&cluster), site: name(site), spec, agent_key });
+        }
+        Self::on(country)
+    }
+
+    /// Publishes the entry `postgresql`, and gives all organisations their keys.
+    pub fn on(mut country: Country) -> Self {
+        let (customer, provider) = (country.ada(), country.chefs[1].clone());
+        country.f.bind(&provider, "b", "chef", UserRole::Softwarebetreiber, &[]);
+        let mut market = Self { country, customer, provider };
+        (0..3).for_each(|number| market.new_key(number));
+        market.provide(publish("postgresql", &verbund_samples::offer()));
+        market
+    }
+
+    pub fn new_key(&mut self, number: usize) {
+        let (organisation, key) = (name(["kost", "b", "c"][number]), self.country.f.ring.p384().key);
+        let resource = WrittenResource::OrganisationKey(OrganisationKey {
+            organisation,
+            key,
+            holders: [].into(),
+            former: Der(vec![]),
+        });
+        self.country.f.act(&self.country.chefs[number].clone(), Command::Apply { resource });
+    }
+
+    /// The log cannot open a part, so any bytes will do.
+    pub fn sealed(&self, parties: &[&str]) -> SealedPart {
+        let key = |party: &str| self.country.f.state.organisation_key(&name(party)).unwrap().value.key.clone();
+        let recipients =
+            parties.iter().map(|party| (name(party), Recipient { key: key(party), sealed: Der(vec![7; 161]) }));
+        SealedPart { ciphertext: Der(vec![7; 369]), recipients: recipients.collect() }
+    }
+
+    pub fn placing(&self, plan: &str, sites: &[&str]) -> OrderStep {
+        let (entry, version, request) = (name("postgresql"), name("17.1"), self.sealed(&["kost", "b"]));
+        OrderStep::Place {
+            customer: name("kost"),
+            entry,
+            version,
+            plan: name(plan),
+            consent: sites.iter().map(|site| name(site)).collect(),
+            request,
+        }
+    }
+
+    pub fn changing(&self, version: &str, plan: &str) -> OrderStep {
+        OrderStep::Change {
+            version: name(version),
+            plan: name(plan),
+            consent: [].into(),
+            request: self.sealed(&["kost", "b"]),
+        }
+    }
+
+    pub fn author(&self, step: &OrderStep) -> Signer {
+        if step.is_customers() { self.customer.clone() } else { self.provider.clone() }
+    }
+
+    /// Takes a step of the order `db`, as the party whose step it is.
+    pub fn step(&mut self, step: OrderStep) -> Accepted {
+        self.country.f.act(&self.author(&step), order(step))
+    }
+
+    pub fn provide(&mut self, command: Command) -> Accepted {
+        self.country.f.act(&self.provider, command)
+    }
+
+    #[track_caller]
+    pub fn refused(&mut self, author: &Signer, command: Command, part: &str) {
+        let refusal = self.country.refused_everywhere(author, command).to_string();
+        assert!(refusal.contains(part), "{refusal}");
+    }
+
+    #[track_caller]
+    pub fn refused_step(&mut self, step: OrderStep, part: &str) {
+        self.refused(&self.author(&step), order(step), part);
+    }
+
+    pub fn order(&self) -> ServiceOrder {
+        self.country.f.state.order(&name("db")).unwrap().value.clone()
+    }
+
+    pub fn state(&self) -> OrderState {
+        self.order().state
+    }
+
+    pub fn statement(&self, month: &str) -> MonthlyStatement {
+        self.country.f.state.statement(&(name("db"), name(month))).unwrap().value.clone()
+    }
+
+    /// Places an order of plan `s`, and applies its workload.
+    pub fn begin(&mut self, sites: &[&str]) {
+        self.step(self.placing("s", sites));
+        self.step(OrderStep::SetAccess { access: self.sealed(&["kost", "b"]) });
+        self.provide(workload("b", Some("kost"), ordered_spec()));
+    }
+
+    /// Makes an order active, with a workload that is ready.
+    pub fn activate(&mut self, sites: &[&str]) {
+        self.begin(sites);
+        self.report(CopyPhase::Ready);
+        self.step(OrderStep::Provided {});
+    }
+
+    pub fn cluster(&self) -> String {
+        self.country.active("db")[0].cluster.to_string()
+    }
+
+    pub fn report(&mut self, phase: CopyPhase) {
+        let copy = self.country.active("db").remove(0);
+        let (agent, copies) = (
+            self.country.agent(copy.cluster.as_str()),
+            vec![CopyReport { workload: name("db"), epoch: copy.epoch, phase }],
+        );
+        self.country.f.act(&agent, Command::ReportCopies { cluster: copy.cluster, copies });
+    }
+
+    pub fn delete_workload(&mut self) {
+        self.provide(Command::DeleteWorkload { name: name("db") });
+        let copies = self.country.f.state.placement(&name("db")).map(|held| held.value.copies.clone());
+        for copy in copies.unwrap_or_default() {
+            self.country.receipt("db", copy.cluster.as_str(), copy.epoch);
+        }
+    }
+
+    /// Moves the clock, and does the work that has become due, as a node would.
+    pub fn wait_until(&mut self, time: Millis) {
+        self.country.f.wait_until(time);
+        while self.country.f.state.has_month_to_close(time) {
+            self.country.f.act(&self.country.node(0), Command::CloseMonth {});
+        }
+    }
+
+    pub fn wait(&mut self, millis: Millis) {
+        self.wait_until(self.country.f.clock + millis);
+    }
+}

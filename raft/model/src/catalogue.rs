@@ -1,0 +1,19 @@
+//! The service catalogue (Servicekatalog): what providers offer, what customers order, and what it costs.
+
+mod decimal;
+mod offer;
+mod order;
+mod parameters;
+mod statement;
+
+pub use decimal::{Decimal, DecimalError};
+pub use offer::{
+    Approval, CatalogueVersion, Category, LifeCycle, Offer, OfferVersion, OrderTerms, Price, Promises, ServiceLevel,
+    ServicePlan, Support, VersionError,
+};
+pub use order::{OrderExport, OrderState, OrderStep, RestoreDrill, SealedPart, ServiceOrder, WantedChange};
+pub use parameters::{Parameter, ParameterFault, ParameterType, Parameters};
+pub use statement::{Health, Measure, Meter, MonthlyStatement, StatementLine, Unit, availability};
+
+/// The name of an order, which is also the name of its workload.
+pub type OrderName = crate::WorkloadName;
