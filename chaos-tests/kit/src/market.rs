@@ -86,7 +86,7 @@ impl Market<'_> {
         let value = self.file("username", "app")?;
         let values =
             format!("--from-file username={value} --from-file password={}", self.0.cli.passphrase_file().display());
-        self.run(provider, &format!("secret set zugang --workload postgresql-muster {values}"))?;
+        self.run(provider, &format!("secret set zugang --workload postgresql-muster --yes {values}"))?;
         let file = self.file("delivery.yaml", delivery)?;
         let mut command = self.0.cli.command(&["--context", provider, "order", "serve", "-f", &file]);
         Process::spawn("order serve", &mut command, &self.0.cli.path("serve.log"))

@@ -231,7 +231,8 @@ impl<'a> Instance<'a> {
         };
         let state = match order.state {
             OrderState::Refused | OrderState::Failed | OrderState::Withdrawn if operation != "deprovision" => "failed",
-            _ if self.remaining().is_none() => return empty(Status::GONE),
+            _ if self.remaining().is_none() && matches!(&*operation, "provision" | "update") => "failed",
+            _ if self.remaining().is_none() => "succeeded",
             OrderState::Active if order.wanted.is_some() => "in progress",
             // An active order has a reason only if its last change was refused.
             OrderState::Active if order.reason.is_some() && operation != "provision" => "failed",

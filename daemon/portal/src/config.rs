@@ -119,8 +119,8 @@ impl PortalConfig {
         self.directory.join(path)
     }
 
-    /// Reads a file that this one names.
+    /// Reads a file that this one names, without a byte order mark.
     pub(crate) fn text(&self, path: &Path) -> Result<String, Failure> {
-        verbund_client::read_argument(&self.path(path), MAX_FILE)
+        Ok(verbund_client::read_argument(&self.path(path), MAX_FILE)?.trim_start_matches('\u{feff}').to_owned())
     }
 }

@@ -84,7 +84,8 @@ impl<'a> Call<'a> {
         const NUMBERS: [&str; 2] = ["limit", "resourceVersion"];
         let (bad, mut fields) = (|reason| Failure::new(reason).of_kind(ProblemKind::BadQuery), Map::new());
         for (name, text) in self.parameters() {
-            let number = text.parse::<u64>().ok().filter(|_| NUMBERS.contains(&name.as_str()));
+            // The description allows no number beyond int64.
+            let number = text.parse::<i64>().ok().filter(|_| NUMBERS.contains(&name.as_str()));
             if fields.insert(name, number.map_or_else(|| text.into(), Value::from)).is_some() {
                 return Err(bad(t!("portal-query-twice")));
             }

@@ -32,7 +32,8 @@ const COLUMNS: &[Column] = &[
     ("BillingCurrency", |_| "EUR".to_owned()),
     ("BillingPeriodEnd", |it| time(it.statement.month.end())),
     ("BillingPeriodStart", |it| time(it.statement.month.start())),
-    ("ChargeCategory", |it| if it.is_once() { "Purchase" } else { "Usage" }.to_owned()),
+    // A fee for the set-up is not a "Purchase": tools would take it for a prepayment of later charges.
+    ("ChargeCategory", |_| "Usage".to_owned()),
     ("ChargeClass", |it| it.line.corrects.map(|_| "Correction").unwrap_or_default().to_owned()),
     ("ChargeDescription", |it| {
         format!("{} {}, {}: {}", it.statement.entry, it.line.version, it.line.plan, it.line.unit)
@@ -40,8 +41,8 @@ const COLUMNS: &[Column] = &[
     ("ChargeFrequency", |it| it.frequency().to_owned()),
     ("ChargePeriodEnd", |it| time(it.line.corrects.unwrap_or(it.statement.month).end())),
     ("ChargePeriodStart", |it| time(it.line.corrects.unwrap_or(it.statement.month).start())),
-    ("ConsumedQuantity", |it| if it.is_once() { String::new() } else { it.line.quantity.with_decimals(1) }),
-    ("ConsumedUnit", |it| if it.is_once() { String::new() } else { it.unit() }),
+    ("ConsumedQuantity", |it| it.line.quantity.with_decimals(1)),
+    ("ConsumedUnit", |it| it.unit()),
     ("ContractedCost", |it| product(it.line.price, it.line.quantity)),
     ("ContractedUnitPrice", |it| it.line.price.with_decimals(2)),
     ("EffectiveCost", |it| it.line.cost.with_decimals(2)),
@@ -74,10 +75,6 @@ impl Charge<'_> {
 
     fn category(&self) -> Category {
         self.offer.map_or(Category::Other, |offer| offer.category)
-    }
-
-    fn is_once(&self) -> bool {
-        Unit::named(&self.line.unit) == Some(Unit::Once)
     }
 
     fn frequency(&self) -> &'static str {

@@ -8,6 +8,7 @@ use verbund_client::from_resource;
 use verbund_model::catalogue::Decimal;
 use verbund_model::resource::{Action, Address, CopyRole, KeyOwner, Order, PlacedCopy, Waiting};
 use verbund_model::view::{Kind, Metadata, Resource};
+use verbund_operations::catalogue::Entry;
 use verbund_operations::proposal::act;
 use verbund_operations::silence::{self, Silences};
 use verbund_operations::{database, placing};
@@ -248,6 +249,15 @@ fn order_state(order: &Resource) -> String {
     from_resource(order).map_or_else(|_| text(&order.status["state"]), |order| crate::orders::state(&order))
 }
 
+fn entry_title(entry: &Resource) -> String {
+    from_resource(entry).map(|entry: Entry| entry.title).unwrap_or_default()
+}
+
+fn entry_state(entry: &Resource) -> String {
+    let offer = from_resource(entry).ok().and_then(|entry: Entry| entry.offer);
+    offer.map_or_else(|| t!("page-draft"), |offer| crate::offers::life_cycle(offer.life_cycle(verbund_client::now())))
+}
+
 fn decimal(value: &Value, show: fn(Decimal) -> String) -> String {
     value.as_str().and_then(|number| number.parse().ok()).map_or_else(|| text(value), show)
 }
@@ -312,9 +322,11 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-done": "/status/done", yes),
         ],
         Kind::Policy => &[],
-        Kind::CatalogueEntry => {
-            &[column!("column-organisation": "/spec/organisation"), column!("column-schema": "/spec/schemaVersion")]
-        }
+        Kind::CatalogueEntry => &[
+            column!("column-organisation": "/spec/organisation"),
+            column!("page-offer", entry_title),
+            column!("column-state", entry_state),
+        ],
         Kind::Cluster => &[
             column!("column-site": "/spec/site"),
             column!("column-zone": "/spec/zone"),

@@ -42,7 +42,7 @@ impl Market<'_> {
         provider.submit(self.0, 0, (0..entries).map(entry).collect::<Result<_>>()?).await?;
 
         let place = |number: u32| {
-            let entry = if number % 2 == 0 {
+            let entry = if number.is_multiple_of(2) {
                 "postgresql".parse()?
             } else {
                 format!("service-{:05}", number % entries).parse()?

@@ -266,6 +266,8 @@ async fn order_becomes_active_although_its_provider_restarts_and_its_site_is_los
     federation.lose(federation.site_of(&first)?)?;
 
     let market = Market(&federation);
+    // Until the verdict, the lost copy may still count as ready.
+    market.until("placement melde-db", &format!("/status/silence/{first}/state"), "lost")?;
     let _serve = market.serve(TEMPLATE, DELIVERY)?;
     let after = market.until_state("melde-db", "active")?;
     let placement = market.get(CUSTOMER, "placement melde-db")?;

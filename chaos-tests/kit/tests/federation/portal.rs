@@ -239,10 +239,7 @@ fn broker(shop: &Caller) -> Result<()> {
     ensure!(platform.get(path)?.expect(200)["parameters"] == body["parameters"]);
     let delete = format!("DELETE {path}{later}&service_id={service}&plan_id={plan}");
     platform.send(&delete, &json!({}))?.expect(202);
-    until_blocking("the end of the instance", PATIENCE, || {
-        ensure!(platform.get(&format!("{path}/last_operation"))?.head.starts_with("http/1.1 410"));
-        Ok(())
-    })?;
+    platform.until(&format!("{path}/last_operation?operation=deprovision"), "/state", "succeeded")?;
     platform.send(&delete, &json!({}))?.expect(410);
     platform.get(&binding)?.expect(404);
     Ok(())

@@ -54,8 +54,8 @@ impl Plain {
         if fields.contains_key("properties") {
             fields.entry("additionalProperties").or_insert(json!(false));
         }
-        if fields.contains_key("prefixItems") {
-            // Some generators read only `items`, so it must be present.
+        if fields.contains_key("prefixItems") || fields.get("items") == Some(&json!(true)) {
+            // Some generators read only `items`, and need an object there.
             fields.insert("items".to_owned(), json!({}));
         }
         for (key, value) in fields.iter_mut() {

@@ -106,8 +106,8 @@ fn problems_are_described_under_their_status() {
             }
         }
     }
-    // These errors occur only for unknown operations or within streams.
-    described.extend(["method-not-allowed", "lagged"]);
+    // These errors occur only for unknown operations, within streams, or at the portal.
+    described.extend(["method-not-allowed", "lagged", "too-many-requests"]);
     assert_eq!(described, statuses.keys().copied().collect());
 }
 

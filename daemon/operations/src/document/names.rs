@@ -41,10 +41,12 @@ impl Walk<'_> {
     fn fields(&mut self, path: &str, schema: &Value, fields: &Map<String, Value>) {
         let known: Vec<&str> =
             schema["properties"].as_object().into_iter().flat_map(Map::keys).map(String::as_str).collect();
+        // The schema of a map has a pattern for its keys. The parser checks those.
+        let of_map = schema["patternProperties"].as_object().and_then(|all| all.values().next());
         let mut meant = Vec::new();
         for (name, value) in fields {
             let field = below(path, &name.escape_debug().to_string());
-            match schema["properties"].get(name).unwrap_or(&schema["additionalProperties"]) {
+            match schema["properties"].get(name).or(of_map).unwrap_or(&schema["additionalProperties"]) {
                 Value::Bool(false) => {
                     let near =
                         known.iter().find(|known| !fields.contains_key(**known) && values::is_similar(name, known));
@@ -74,4 +76,19 @@ pub fn read<T: JsonSchema + serde::de::DeserializeOwned>(path: &str, value: &Val
         [only] => only.clone(),
         all => format!("{}\n    {}", t!("document-faults", count = all.len()), all.join("\n    ")),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use serde_json::json;
+    use verbund_model::PlanName;
+    use verbund_model::catalogue::Price;
+
+    #[test]
+    fn keys_of_a_map_are_not_unknown_fields() {
+        let faults = super::faults::<BTreeMap<PlanName, Price>>("", &json!({"s": {"unit": "month"}}));
+        assert_eq!(faults, ["s.euros is missing"]);
+    }
 }

@@ -46,7 +46,8 @@ impl Listed {
             (_, None, None) => String::new(),
             _ => return bad(t!("portal-query-other")),
         };
-        let read = call.client().page(kind, &selector, limit, query.next.as_deref()).await?;
+        let after = query.next.as_deref().filter(|next| !next.is_empty());
+        let read = call.client().page(kind, &selector, limit, after).await?;
         Ok(Self { resources: read.value.0, next: read.value.1, index: read.index })
     }
 

@@ -41,7 +41,7 @@ pub struct ListQuery {
     /// Maximum number of items on the page (default: 500).
     #[schemars(range(min = 1, max = MAX_PAGE))]
     pub limit: Option<usize>,
-    /// The value of `next` on the previous page.
+    /// The value of `next` on the previous page. Without a value, the list starts at its beginning.
     #[serde(rename = "continue")]
     pub next: Option<String>,
     /// The part that the client's organisation has (default: customer).

@@ -33,7 +33,6 @@ column-admitted = Aufgenommen
 column-refused = Abgelehnt
 column-action = Maßnahme
 column-done = Erledigt
-column-schema = Schema
 paths-no-home = Home-Verzeichnis nicht gefunden: HOME ist nicht gesetzt
 paths-no-home-remedy = HOME oder { $variable } auf einen absoluten Pfad setzen.
 file-unreadable = { $path } ließ sich nicht lesen: { $reason }

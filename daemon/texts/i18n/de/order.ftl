@@ -173,3 +173,4 @@ help-portal_new-secret = Ein neues Geheimnis für einen Client und seinen Hash f
 help-get_month = Nur die Abrechnungen dieses Monats, etwa 2027-01
 help-describe_month = Nur die Abrechnungen dieses Monats, etwa 2027-01
 help-delete_accept-loss = Bei einer Bestellung: ihre aufbewahrten Daten sofort löschen lassen
+order-waits-starting = wartet, bis das Fachverfahren startet

@@ -33,7 +33,6 @@ column-admitted = Admitted
 column-refused = Refused
 column-action = Action
 column-done = Done
-column-schema = Schema
 paths-no-home = cannot find the home directory: HOME is not set
 paths-no-home-remedy = Set HOME or { $variable } to an absolute path.
 file-unreadable = cannot read { $path }: { $reason }

@@ -173,3 +173,4 @@ help-portal_new-secret = Print a new secret for a client, and its hash for the f
 help-get_month = Only the statements of this month, such as 2027-01
 help-describe_month = Only the statements of this month, such as 2027-01
 help-delete_accept-loss = For an order: have its retained data deleted now
+order-waits-starting = waiting for the workload to start

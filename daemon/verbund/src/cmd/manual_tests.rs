@@ -14,7 +14,9 @@ use serde_json::{Value, json};
 use verbund_node::Alarm;
 use verbund_operations::apply::prepare_one;
 use verbund_operations::document::{Origin, manifests};
+use verbund_operations::order::delivery::Delivery;
 use verbund_operations::yaml;
+use verbund_portal::PortalConfig;
 
 use crate::cli;
 use crate::i18n::{self, Lang};
@@ -232,6 +234,14 @@ fn accepted_as(text: &str) -> Result<Option<&'static str>, String> {
     if !text.contains("apiVersion:") {
         let file = tempfile::NamedTempFile::new().unwrap();
         fs::write(file.path(), text).unwrap();
+        let named = match text.lines().next() {
+            Some("# delivery.yaml") => Some(Delivery::read(file.path()).map(drop)),
+            Some("# portal.yaml") => Some(PortalConfig::read(file.path()).map(drop)),
+            _ => None,
+        };
+        if let Some(read) = named {
+            return read.map(|()| Some("configuration")).map_err(|failure| failure.to_string());
+        }
         let sources =
             verbund_config::Sources { file: Some(file.path().to_owned()), environment: &|_| None, flags: Vec::new() };
         return verbund_config::load(&sources).map(|_| Some("configuration")).map_err(|errors| errors.to_string());

@@ -197,9 +197,13 @@ fn open_orders_of_an_excluded_provider_fail() {
         exclude_provider(&mut market);
         assert_eq!(market.state(), State::Failed);
     }
+}
+
+#[test]
+fn entry_of_an_excluded_provider_cannot_be_ordered() {
     let mut market = Market::new();
     exclude_provider(&mut market);
-    market.refused_step(market.placing("s", &[]), "excluded");
+    market.refused_step(market.placing("s", &[]), "postgresql does not exist");
 }
 
 #[test]

@@ -7,13 +7,14 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use anyhow::{Context as _, Result, ensure};
 use clap::Parser;
 use serde_json::Value;
-use verbund_kit::{Browser, Federation, Operator, Settings, Ui, Workload};
+use verbund_kit::market::{CUSTOMER, DELIVERY, Market, ORDER, TEMPLATE};
+use verbund_kit::{Browser, Federation, Operator, Process, Settings, Ui, Workload};
 use verbund_model::resource::Mode;
 
 /// Widths of a screen and of a telephone, in pixels. A screen of 1,280 pixels at 400 % zoom is as narrow.
 const WIDTHS: [u32; 2] = [1280, 320];
 const MANUAL_WIDTHS: [u32; 2] = [1440, 390];
-const MAIN_PAGES: [&str; 5] = ["/", "/workloads", "/sites", "/todo", "/administration"];
+const MAIN_PAGES: [&str; 6] = ["/", "/workloads", "/sites", "/catalogue", "/todo", "/administration"];
 /// How long a page may take until it no longer changes.
 const SETTLE: Duration = Duration::from_millis(500);
 
@@ -67,7 +68,7 @@ struct Arguments {
     /// Only pages whose name contains this text.
     #[arg(long, value_name = "TEXT", default_value = "")]
     only: String,
-    /// Only the screenshots of the manual: the first screen of the five main pages.
+    /// Only the screenshots of the manual: the first screen of the main pages.
     #[arg(long, conflicts_with = "only")]
     manual: bool,
 }
@@ -144,6 +145,7 @@ async fn main() -> Result<()> {
     workloads.iter_mut().for_each(|one| one.spec.requirements.amounts.cpu_millis = 8_000);
     operator.settle_at(&federation, 2, &workloads).await?;
     furnish(&federation)?;
+    let _serve = order(&Market(&federation))?;
     // Administrators see buttons that other users do not have.
     let ui = Ui::start(&federation.cli, "s1").await?;
     let browser = Browser::open(&federation.cli, &ui).await?;
@@ -185,6 +187,10 @@ async fn main() -> Result<()> {
         "/catalogue",
         "/catalogue?q=register",
         "/catalogue/geodaten",
+        "/catalogue/postgresql",
+        "/orders",
+        "/orders/archiv-db",
+        "/statements",
         "/exclusion",
         "/exclusion?site=s3",
         "/apply?kind=workloads&name=melderegister",
@@ -200,6 +206,14 @@ async fn main() -> Result<()> {
         return camera.take_for_manual().await;
     }
     camera.take(&Ui::start(&federation.cli, "s1").await?, "", &pages).await?;
+    let theirs = [
+        "/",
+        "/catalogue/postgresql",
+        "/catalogue/postgresql/order?plan=s",
+        "/orders/melde-db",
+        "/orders/melde-db/change",
+    ];
+    camera.take(&Ui::start(&federation.cli, CUSTOMER).await?, "customer-", &theirs).await?;
     exclusion(&federation, &mut camera).await?;
     let Camera { out, pages, found, .. } = camera;
     println!("{}: {pages} pages, each in both languages, light and dark, wide and narrow", out.display());
@@ -234,9 +248,7 @@ async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
 /// Creates content for pages that would otherwise be empty.
 fn furnish(federation: &Federation) -> Result<()> {
     let cli = &federation.cli;
-    for role in ["cloud-service-anbieter", "softwarebetreiber"] {
-        cli.run(&["--context", "s1", "role", "bind", "admin", role, "--org", "o1"])?;
-    }
+    Market(federation).open()?;
     let end = SystemTime::now().duration_since(UNIX_EPOCH)? + ENDS_IN;
     let end = verbund_model::instant::rfc3339(u64::try_from(end.as_millis())?);
     let file = cli.path("furniture.yaml");
@@ -245,6 +257,15 @@ fn furnish(federation: &Federation) -> Result<()> {
     let reason = "Das zweite Rechenzentrum im Norden ist noch im Bau.";
     let exception = ["exception", "request", "nah", "--workload", "melderegister", "--reason", reason];
     cli.run(&[&["--context", "s1"][..], &exception].concat()).map(drop)
+}
+
+/// Places an order that becomes active, and one that waits for approval. Returns the process that delivers them.
+fn order(market: &Market<'_>) -> Result<Process> {
+    let serve = market.serve(TEMPLATE, DELIVERY)?;
+    market.run(CUSTOMER, "create order-key")?;
+    market.order(ORDER)?;
+    market.order(&ORDER.replace("melde-db", "archiv-db").replace("plan: s", "plan: m"))?;
+    market.until_state("melde-db", "active").map(|_| serve)
 }
 
 /// Returns the file name for a page. Digests are left out, because they differ between runs.

@@ -23,7 +23,7 @@ use crate::secret::{self, SecretToSeal, recipients};
 use crate::silence::Silences;
 use crate::{asking, from_resource, placing, read_all, resource, t};
 
-/// After a change, a copy's phase is still that of the earlier manifests until its agent has reported.
+/// After a change, the placement is still that of the earlier workload until the leader has planned and the agent has reported.
 const SETTLING: Millis = 3_000;
 
 impl Provider<'_> {
@@ -53,7 +53,10 @@ impl Provider<'_> {
         let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).peekable();
         let is_settled =
             millis_of(&resource.metadata.changed).is_none_or(|changed| now().abs_diff(changed) >= SETTLING);
-        let runs = active.peek().is_some() && active.all(is_ready) && is_settled;
+        if !is_settled {
+            return Ok(Some(t!("order-waits-starting")));
+        }
+        let runs = active.peek().is_some() && active.all(is_ready);
         Ok((!runs).then(|| placing::line(&placement, &silences)))
     }
 
