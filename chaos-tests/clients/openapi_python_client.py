@@ -1,12 +1,19 @@
 """Tests the client from openapi-python-client. Arguments: API FOLDER NAME"""
-import json, ssl, sys
+import json
+import ssl
+import sys
 
 api, folder, name = sys.argv[1:]
 sys.path.insert(0, folder + "/openapi-python-client")
 from verbund_api import Client
 from verbund_api.api.changes import submit_envelope
 from verbund_api.api.operation import get_status
-from verbund_api.api.resources import get_catalogue_entry, get_site, list_nodes, list_sites
+from verbund_api.api.resources import (
+    get_catalogue_entry,
+    get_site,
+    list_nodes,
+    list_sites,
+)
 from verbund_api.models import Envelope
 
 tls = ssl.create_default_context(cafile=folder + "/root.pem")
