@@ -29,11 +29,11 @@ def main(url: str, login: str) -> None:
     body = NewOrder(name="generated", entry=service.name, plan=service.offer.plans[0].name)
     placed = place_order.sync_detailed(client=client, body=body)
     assert placed.status_code == 201, placed
-    assert until(client, OrderState.ACTIVE).to_dict()["access"]["user"] == "app"
+    assert until(client, OrderState.ORDER_STATE_ACTIVE).to_dict()["access"]["user"] == "app"
     statements = list_statements.sync(client=client)
     assert isinstance(statements, StatementPage) and statements.items, statements
     end_order.sync("generated", client=client)
-    until(client, OrderState.RETAINED)
+    until(client, OrderState.ORDER_STATE_RETAINED)
     print("the generated client has ordered, polled and ended")
 
 

@@ -42,7 +42,7 @@ pub fn methods(segments: &[&str]) -> Option<String> {
 }
 
 fn list<T: schemars::JsonSchema>(operation: Operation<'_>) -> Operation<'_> {
-    operation.problems(READING).query::<ListQuery>().answers::<Page<T>>(200, "A page.", INDEX)
+    operation.problems(READING).problems(&[P::Invalid]).query::<ListQuery>().answers::<Page<T>>(200, "A page.", INDEX)
 }
 
 fn writing(operation: Operation<'_>) -> Operation<'_> {

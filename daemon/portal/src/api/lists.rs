@@ -47,7 +47,11 @@ impl Listed {
             _ => return bad(t!("portal-query-other")),
         };
         let after = query.next.as_deref().filter(|next| !next.is_empty());
-        let read = call.client().page(kind, &selector, limit, after).await?;
+        // A token that no page has returned still fits the description.
+        let read = call.client().page(kind, &selector, limit, after).await.map_err(|failure| match failure.kind() {
+            Some(ProblemKind::BadQuery) => failure.of_kind(ProblemKind::Invalid),
+            _ => failure,
+        })?;
         Ok(Self { resources: read.value.0, next: read.value.1, index: read.index })
     }
 

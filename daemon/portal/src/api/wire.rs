@@ -31,7 +31,7 @@ pub struct Time(String);
 pub struct Page<T> {
     /// The items, ordered by name. There may be fewer than `limit`, or none, although more pages follow.
     pub items: Vec<T>,
-    /// The value of `continue` for the next page. `null` on the last page.
+    /// The value of `continue` for the next page. `null` on the last page. An earlier page may be short, or even empty.
     pub next: Option<String>,
 }
 
@@ -169,6 +169,7 @@ pub struct NewOrder {
     pub plan: PlanName,
     /// Sites that may process the customer's data. Empty for all sites.
     #[serde(default)]
+    #[schemars(with = "Vec<SiteName>")]
     pub consent: BTreeSet<SiteName>,
     #[serde(default)]
     pub request: OrderRequest,
@@ -183,6 +184,7 @@ pub struct OrderPatch {
     /// Name of the plan.
     pub plan: Option<PlanName>,
     /// Sites that may process the customer's data. Empty for all sites.
+    #[schemars(with = "Option<Vec<SiteName>>")]
     pub consent: Option<BTreeSet<SiteName>>,
     /// The parameters and the details of the procurement.
     pub request: Option<OrderRequest>,
