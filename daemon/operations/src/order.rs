@@ -11,11 +11,12 @@ pub mod serve;
 pub mod statement;
 mod transfer;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use verbund_identity::Precondition;
 use verbund_model::catalogue::{OfferVersion, OrderName, OrderState, OrderStep, SealedPart, ServiceOrder};
-use verbund_model::resource::{Millis, OrganisationKey};
+use verbund_model::resource::{Incident, Millis, OrganisationKey};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Accepted, Command, PlanName};
 use verbund_texts::{listed, utc};
@@ -137,6 +138,8 @@ pub enum Due {
     Clearing,
     /// There was no restore drill for a year.
     Drill,
+    /// The order has an open incident.
+    Incident,
 }
 
 impl Due {
@@ -152,9 +155,16 @@ impl Due {
             (_, Some(_)) => Self::Approval,
             (OrderState::Ending, _) if !serves => Self::Stopping,
             (OrderState::Retained, _) if order.is_over(now) => Self::Clearing,
-            _ if serves && now.saturating_sub(proven) > DRILL_INTERVAL => Self::Drill,
+            // A drill needs a workload that can be copied.
+            _ if serves && order.has_workload && now.saturating_sub(proven) > DRILL_INTERVAL => Self::Drill,
             _ => return None,
         })
+    }
+
+    /// Returns true if `order serve` leaves this work to a person.
+    #[must_use]
+    pub const fn needs_a_person(self, order: &ServiceOrder) -> bool {
+        order.is_by_hand() || matches!(self, Self::Approval | Self::Drill | Self::Incident)
     }
 
     /// Describes the work for this number of orders.
@@ -167,16 +177,21 @@ impl Due {
             Self::Stopping => t!("order-due-stopping", count = count),
             Self::Clearing => t!("order-due-clearing", count = count),
             Self::Drill => t!("order-due-drill", count = count),
+            Self::Incident => t!("order-due-incident", count = count),
         }
     }
 
     /// Returns the command that does the work.
     #[must_use]
-    pub fn command(self, order: &OrderName) -> String {
+    pub fn command(self, order: &ServiceOrder) -> String {
+        let name = &order.name;
         match self {
-            Self::Approval => format!("verbund approve order {order}"),
-            Self::Drill => format!("verbund order fulfil {order} --drill -f delivery.yaml"),
-            _ => format!("verbund order fulfil {order}"),
+            Self::Approval => format!("verbund approve order {name}"),
+            Self::Drill => format!("verbund order fulfil {name} --drill -f delivery.yaml"),
+            Self::Incident => format!("verbund describe order {name}"),
+            Self::Access if order.is_by_hand() => format!("verbund order fulfil {name} --access access.yaml"),
+            _ if order.is_by_hand() => format!("verbund order fulfil {name}"),
+            _ => format!("verbund order fulfil {name} -f delivery.yaml"),
         }
     }
 }
@@ -191,16 +206,19 @@ pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
     }
     let (now, mut all) = (now(), BTreeMap::<Due, Vec<_>>::new());
     let selector = format!("status.provider={own},status.state!=closed");
+    let incidents = lists.all_typed::<Incident>(Kind::Incident).await?;
+    let troubled: BTreeSet<&OrderName> =
+        incidents.iter().filter(|one| !one.resolved).map(|one| &one.workload).collect();
     for order in lists.selected(Kind::Order, &selector, |order: &ServiceOrder| order.provider == own).await? {
-        if let Some(due) = Due::of(&order, now) {
-            all.entry(due).or_default().push(order);
+        for due in Due::of(&order, now).into_iter().chain(troubled.contains(&order.name).then_some(Due::Incident)) {
+            all.entry(due).or_default().push(Rc::clone(&order));
         }
     }
     let waits = all.into_iter().filter_map(|(due, orders)| {
         let oldest = orders.iter().min_by_key(|order| order.since)?;
         let names = listed(orders.iter().take(NAMED).map(|order| &order.name))
             + if orders.len() > NAMED { ", …" } else { "" };
-        let (text, command) = (format!("{} ({names})", due.text(orders.len())), due.command(&oldest.name));
+        let (text, command) = (format!("{} ({names})", due.text(orders.len())), due.command(oldest));
         Some((
             due,
             Waits { name: oldest.name.to_string(), since: utc(oldest.since), text, command, mine: true, urgent: false },

@@ -18,9 +18,10 @@ use verbund_client::failure::Failure;
 use verbund_client::{from_resource, now};
 use verbund_identity::sha256;
 use verbund_model::catalogue::MonthlyStatement;
+use verbund_model::resource::Millis;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::order::{Found, key};
-use verbund_texts::t;
+use verbund_texts::{millis_of, t, utc};
 
 use self::receiver::{Outcome, Receiver};
 use self::schedule::Schedule;
@@ -28,7 +29,7 @@ use self::template::Template;
 use crate::api::wire::{Order, Statement, Ticket};
 use crate::config::{EventConfig, PortalConfig};
 use crate::gate::Caller;
-use crate::store::Delivered;
+use crate::store::{Delivered, Store};
 use crate::{Portal, api, log};
 
 /// The kind and the name of a resource.
@@ -38,6 +39,7 @@ pub struct Subscription {
     pub caller: Rc<Caller>,
     /// Its key in the store. A new URL gets all resources again.
     id: String,
+    started: Millis,
     kinds: Vec<Kind>,
     receiver: Receiver,
     template: Option<Template>,
@@ -55,6 +57,7 @@ impl Subscription {
         settings: &EventConfig,
         config: &PortalConfig,
         callers: &BTreeMap<String, Rc<Caller>>,
+        store: &Store,
     ) -> Result<Self, Failure> {
         let unknown = || Failure::new(t!("portal-unknown-client", client = settings.client.as_str()));
         let id = sha256(format!("{}\n{}", settings.client, settings.url).as_bytes()).to_string();
@@ -68,6 +71,7 @@ impl Subscription {
         }
         Ok(Self {
             caller: Rc::clone(callers.get(&settings.client).ok_or_else(unknown)?),
+            started: store.started(&id, now())?,
             id,
             kinds: settings.kinds.iter().map(|kind| Kind::from(*kind)).collect(),
             receiver: Receiver::new(settings, config)?,
@@ -84,10 +88,20 @@ impl Subscription {
             |kind: &Kind| portal.mirror.every(*kind).into_iter().map(|one| (one.kind, one.metadata.name.clone()));
         let subjects: Vec<Subject> = match change {
             Some(one) => self.kinds.contains(&one.0).then_some(one).into_iter().collect(),
-            None => self.kinds.iter().flat_map(every).collect(),
+            None => self.kinds.iter().flat_map(every).chain(self.delivered_subjects(portal)).collect(),
         };
         subjects.into_iter().for_each(|subject| self.schedule.borrow_mut().add(subject, now()));
         self.changed.notify_one();
+    }
+
+    /// These include resources that were deleted while the portal was stopped.
+    fn delivered_subjects(&self, portal: &Portal) -> Vec<Subject> {
+        let all = portal.store.subjects(&self.id).inspect_err(|failure| log(failure.problem())).unwrap_or_default();
+        let parsed = all.iter().filter_map(|subject| {
+            let (plural, name) = subject.split_once('/')?;
+            Some((*self.kinds.iter().find(|kind| kind.plural() == plural)?, name.to_owned()))
+        });
+        parsed.collect()
     }
 
     /// Returns the number that the receiver has given to a ticket.
@@ -133,7 +147,19 @@ impl Subscription {
         let subject = subject((*kind, name));
         let before = portal.store.delivered(&self.id, &subject)?;
         let Some(resource) = portal.mirror.one(*kind, name) else {
-            return before.map_or(Ok(None), |_| portal.store.set_delivered(&self.id, &subject, None).map(|()| None));
+            let Some(before) = before else { return Ok(None) };
+            let mut outcome = None;
+            // A deleted ticket must not stay open at the receiver.
+            if let Some(mut ticket) = before.open {
+                (ticket["closed"], ticket["reference"]) = (json!(true), json!(before.reference));
+                outcome = Some(
+                    self.post(*kind, &subject, &format!("{} deleted", before.version), &utc(now()), &ticket).await,
+                );
+            }
+            if matches!(outcome, None | Some(Outcome::Delivered(_))) {
+                portal.store.set_delivered(&self.id, &subject, None)?;
+            }
+            return Ok(outcome);
         };
         let version = resource.metadata.resource_version;
         // After a recovery from a backup, versions may be lower than before.
@@ -141,6 +167,19 @@ impl Subscription {
             return Ok(None);
         }
         let Some(data) = self.data(portal, &resource, before.as_ref()).await? else { return Ok(None) };
+        let outcome = self.post(*kind, &subject, &version.to_string(), &resource.metadata.changed, &data).await;
+        if let Outcome::Delivered(answer) = &outcome {
+            let found = self.reference.as_ref().and_then(|at| answer.pointer(at));
+            let found = found.filter(|one| one.is_string() || one.is_number()).map(verbund_view::orders::value);
+            let reference = before.and_then(|before| before.reference).or(found);
+            let open =
+                Some(data).filter(|data| matches!(kind, Kind::Incident | Kind::Change) && data["closed"] == false);
+            portal.store.set_delivered(&self.id, &subject, Some(&Delivered { version, reference, open }))?;
+        }
+        Ok(Some(outcome))
+    }
+
+    async fn post(&self, kind: Kind, subject: &str, version: &str, time: &str, data: &Value) -> Outcome {
         let id = format!("{:.32}", sha256(format!("{subject}\n{version}").as_bytes()).to_string());
         let event = json!({
             "specversion": "1.0",
@@ -148,25 +187,14 @@ impl Subscription {
             "source": format!("urn:verbund:federation:{}", self.caller.client.context().federation),
             "type": format!("de.verbund.{}.changed", kind.as_str().to_lowercase()),
             "subject": subject,
-            "time": resource.metadata.changed,
+            "time": time,
             "datacontenttype": "application/json",
             "data": data,
         });
-        let outcome = match &self.template {
+        match &self.template {
             Some(template) => self.receiver.post(&id, "application/json", &template.filled(&event)).await,
             None => self.receiver.post(&id, "application/cloudevents+json", &event).await,
-        };
-        if let Outcome::Delivered(answer) = &outcome {
-            let found = self
-                .reference
-                .as_ref()
-                .and_then(|at| answer.pointer(at))
-                .filter(|one| one.is_string() || one.is_number());
-            let reference =
-                before.and_then(|before| before.reference).or_else(|| found.map(verbund_view::orders::value));
-            portal.store.set_delivered(&self.id, &subject, Some(&Delivered { version, reference }))?;
         }
-        Ok(Some(outcome))
     }
 
     /// Returns a resource as the JSON API shows it to the client, or `None` if it does not.
@@ -195,7 +223,8 @@ impl Subscription {
                 let mut ticket = Ticket::of(resource)?;
                 ticket.reference = before.and_then(|before| before.reference.clone());
                 // A new ticket system must not get tickets for all that was settled before.
-                let is_history = self.template.is_some() && ticket.closed && before.is_none();
+                let is_old = millis_of(&resource.metadata.changed).is_some_and(|changed| changed < self.started);
+                let is_history = self.template.is_some() && ticket.closed && is_old;
                 (api::is_visible(&portal.mirror, &ticket, own) && !is_history).then(|| json!(ticket))
             }
         };

@@ -55,9 +55,9 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
     if callers.values().map(federation).min() != callers.values().map(federation).max() {
         return Err(Failure::new(t!("portal-federations")));
     }
-    let subscriptions =
-        config.events.iter().map(|one| Subscription::new(one, &config, &callers)).collect::<Result<_, _>>()?;
     let store = Store::open(&config.path(&config.state))?;
+    let subscriptions =
+        config.events.iter().map(|one| Subscription::new(one, &config, &callers, &store)).collect::<Result<_, _>>()?;
     let mut listeners = Vec::new();
     for settings in &config.listen {
         listeners.push(Listener::bind(settings, &config).await?);

@@ -5,18 +5,27 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 
 use redb::{Database, ReadableDatabase as _, ReadableTable as _, TableDefinition};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use verbund_client::failure::Failure;
+use verbund_model::resource::Millis;
 use verbund_texts::t;
 
-/// By subscription and subject: the resource version that was delivered last, and the ticket's reference or "".
-const DELIVERED: TableDefinition<'_, (&str, &str), (u64, &str)> = TableDefinition::new("delivered");
+/// By subscription and subject: a [`Delivered`] as JSON.
+const DELIVERED: TableDefinition<'_, (&str, &str), &str> = TableDefinition::new("delivered");
+/// By subscription: the time of its first start.
+const STARTED: TableDefinition<'_, &str, Millis> = TableDefinition::new("started");
 /// By order and binding id: the hash of the request that created the binding.
 const BINDINGS: TableDefinition<'_, (&str, &str), &str> = TableDefinition::new("bindings");
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+/// What a receiver has got last of a resource.
+#[derive(Serialize, Deserialize)]
 pub struct Delivered {
     pub version: u64,
+    /// The ticket's number at the receiver.
     pub reference: Option<String>,
+    /// A ticket that was open. It is kept, because the log deletes tickets with their workload.
+    pub open: Option<Value>,
 }
 
 pub struct Store(Database);
@@ -39,10 +48,29 @@ impl Store {
 
     pub fn delivered(&self, subscription: &str, subject: &str) -> Result<Option<Delivered>, Failure> {
         let table = self.0.begin_read()?.open_table(DELIVERED)?;
-        Ok(table.get((subscription, subject))?.map(|found| {
-            let (version, reference) = found.value();
-            Delivered { version, reference: (!reference.is_empty()).then(|| reference.to_owned()) }
-        }))
+        Ok(table.get((subscription, subject))?.map(|found| serde_json::from_str(found.value())).transpose()?)
+    }
+
+    /// Returns the subjects that a subscription has delivered.
+    pub fn subjects(&self, subscription: &str) -> Result<Vec<String>, Failure> {
+        let mut all = Vec::new();
+        for row in
+            self.0.begin_read()?.open_table(DELIVERED)?.range((subscription, "")..(subscription, "\u{10ffff}"))?
+        {
+            all.push(row?.0.value().1.to_owned());
+        }
+        Ok(all)
+    }
+
+    /// Returns the time at which a subscription first started. Stores `now` if that is now.
+    pub fn started(&self, subscription: &str, now: Millis) -> Result<Millis, Failure> {
+        let transaction = self.0.begin_write()?;
+        let mut table = transaction.open_table(STARTED)?;
+        let started = table.get(subscription)?.map_or(now, |found| found.value());
+        table.insert(subscription, started)?;
+        drop(table);
+        transaction.commit()?;
+        Ok(started)
     }
 
     pub fn set_delivered(
@@ -53,11 +81,7 @@ impl Store {
     ) -> Result<(), Failure> {
         let (transaction, key) = (self.0.begin_write()?, (subscription, subject));
         match delivered {
-            Some(one) => drop(
-                transaction
-                    .open_table(DELIVERED)?
-                    .insert(key, (one.version, one.reference.as_deref().unwrap_or_default()))?,
-            ),
+            Some(one) => drop(transaction.open_table(DELIVERED)?.insert(key, &*serde_json::to_string(one)?)?),
             None => drop(transaction.open_table(DELIVERED)?.remove(key)?),
         }
         Ok(transaction.commit()?)

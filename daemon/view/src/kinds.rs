@@ -20,14 +20,19 @@ use crate::{Cell, Table, numbers};
 pub fn of_resources<R: Borrow<Resource>>(resources: &[R]) -> Table {
     let resources: Vec<&Resource> = resources.iter().map(Borrow::borrow).collect();
     let kinds: std::collections::BTreeSet<Kind> = resources.iter().map(|r| r.kind).collect();
+    // Scripts of earlier releases read the table of drafts, so that one stays as it was.
+    let has_offers =
+        resources.iter().any(|one| one.kind == Kind::CatalogueEntry && one.spec["document"]["plans"].is_array());
     let columns: &[Column] = match kinds.first() {
+        Some(_) if kinds.len() == 1 && has_offers => OFFER_COLUMNS,
         Some(kind) if kinds.len() == 1 => columns(*kind),
         _ => &[],
     };
     let mut heading = vec![if kinds.len() > 1 { t!("column-resource") } else { t!("column-name") }];
     heading.extend(columns.iter().map(|column| (column.heading)()));
-    // Orders have a version and a time of their own.
-    let has_metadata = kinds.len() != 1 || !kinds.contains(&Kind::Order);
+    // Offers and orders have a version of their own.
+    let has_metadata =
+        kinds.len() != 1 || !(has_offers || kinds.contains(&Kind::Order) || kinds.contains(&Kind::CatalogueVersion));
     heading.extend([t!("column-version"), t!("column-changed")].into_iter().filter(|_| has_metadata));
     let mut table = Table::new(heading);
     for resource in resources {
@@ -270,6 +275,13 @@ macro_rules! column {
     ($id:literal, $whole:expr) => { Column { heading: || t!($id), pointer: "", show: text, whole: Some($whole) } };
 }
 
+const OFFER_COLUMNS: &[Column] = &[
+    column!("page-provider": "/spec/organisation"),
+    column!("page-offer", entry_title),
+    column!("column-version": "/spec/document/version"),
+    column!("column-state", entry_state),
+];
+
 fn columns(kind: Kind) -> &'static [Column] {
     match kind {
         Kind::Federation => &[
@@ -322,11 +334,9 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-done": "/status/done", yes),
         ],
         Kind::Policy => &[],
-        Kind::CatalogueEntry => &[
-            column!("column-organisation": "/spec/organisation"),
-            column!("page-offer", entry_title),
-            column!("column-state", entry_state),
-        ],
+        Kind::CatalogueEntry => {
+            &[column!("column-organisation": "/spec/organisation"), column!("column-schema": "/spec/schemaVersion")]
+        }
         Kind::Cluster => &[
             column!("column-site": "/spec/site"),
             column!("column-zone": "/spec/zone"),
@@ -428,9 +438,11 @@ fn columns(kind: Kind) -> &'static [Column] {
         ],
         Kind::ClusterAddresses => &[column!("column-addresses": "/spec/addresses", by_network)],
         Kind::OrganisationKey => &[column!("column-key": "/spec/key")],
-        Kind::CatalogueVersion => {
-            &[column!("column-organisation": "/spec/organisation"), column!("page-offer": "/spec/document/title")]
-        }
+        Kind::CatalogueVersion => &[
+            column!("page-provider": "/spec/organisation"),
+            column!("page-offer": "/spec/document/title"),
+            column!("column-version": "/spec/version"),
+        ],
         Kind::Order => &[
             column!("column-entry": "/spec/entry"),
             column!("column-version": "/spec/version"),

@@ -15,6 +15,7 @@ pub fn state(order: &ServiceOrder) -> String {
     match &order.wanted {
         Some(wanted) if wanted.approved => t!("order-being-changed", state = state),
         Some(_) => t!("order-change-waits", state = state),
+        None if order.provider_excluded => t!("order-state-orphaned", state = state),
         None => state,
     }
 }
@@ -24,6 +25,15 @@ pub fn state(order: &ServiceOrder) -> String {
 pub fn meaning(order: &ServiceOrder) -> String {
     let (provider, until) = (order.provider.as_str(), order.until.map(local).unwrap_or_default());
     match order.state {
+        OrderState::Failed | OrderState::Closed if order.provider_excluded => {
+            t!("order-means-ended-orphaned", provider = provider)
+        }
+        OrderState::Active | OrderState::Ending if order.provider_excluded && order.serves(verbund_client::now()) => {
+            t!("order-means-orphaned", provider = provider)
+        }
+        OrderState::Ending | OrderState::Retained if order.activated.is_none() => {
+            t!("order-means-cleaning", provider = provider)
+        }
         OrderState::Waiting => t!("order-means-waiting", provider = provider),
         OrderState::Providing => t!("order-means-providing", provider = provider),
         OrderState::Active => t!("order-means-active"),

@@ -293,8 +293,8 @@ macro_rules! kinds {
                 "orders", "order", 66;
                 orders, order: $crate::catalogue::OrderName = |order| order.name.clone();
                 status [
-                    "provider", "sharedWorkload", "state", "since", "until", "activated", "reason", "access", "wanted",
-                    "export", "drill"
+                    "provider", "providerExcluded", "hasWorkload", "sharedWorkload", "state", "since", "until",
+                    "activated", "reason", "access", "wanted", "export", "drill"
                 ] times ["since", "until", "activated"]
             }
             /// The usage, costs and availability of an order in one month, named `order.month`.

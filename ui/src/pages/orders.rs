@@ -141,7 +141,8 @@ fn providers_work(found: &Found) -> Option<Section> {
     let by_hand = |fields, button| {
         Block::Details(t!("page-order-by-hand"), vec![Block::Form(form(found, "fulfil", fields, button))])
     };
-    let serving = Block::Text(t!("page-order-serve-text"));
+    let serving =
+        Block::Text(if found.order.is_by_hand() { t!("page-order-outside-text") } else { t!("page-order-serve-text") });
     let mut blocks = vec![Block::Text(heading(&due.text(1)) + ".")];
     blocks.extend(match due {
         Due::Approval => vec![Block::Form(form(found, "approve", Vec::new(), t!("page-order-approve"))), refuse],
@@ -149,7 +150,7 @@ fn providers_work(found: &Found) -> Option<Section> {
         Due::Access => vec![serving, by_hand(vec![access], t!("page-order-set-access"))],
         Due::Stopping => vec![serving, by_hand(Vec::new(), t!("page-order-stopped"))],
         Due::Clearing => vec![serving, by_hand(Vec::new(), t!("page-order-cleared"))],
-        Due::Drill => vec![Block::Code(due.command(&found.order.name))],
+        Due::Drill | Due::Incident => vec![Block::Code(due.command(&found.order))],
     });
     Some(section("work", t!("page-waiting-me"), blocks))
 }
@@ -209,6 +210,9 @@ async fn ending(ui: &WebUi, found: &Found, is_customer: bool, is_provider: bool)
     blocks.extend(match order.state {
         OrderState::Waiting | OrderState::Providing if is_customer => {
             Some(grave(found, "end", Vec::new(), Vec::new(), t!("page-order-withdraw")))
+        }
+        _ if is_customer && order.provider_excluded && !order.state.is_final() => {
+            Some(grave(found, "end", Vec::new(), Vec::new(), t!("page-order-notice")))
         }
         OrderState::Active if is_customer => Some(grave(found, "end", terms, Vec::new(), t!("page-order-notice"))),
         OrderState::Active if is_provider => {

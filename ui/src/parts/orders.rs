@@ -23,6 +23,7 @@ pub fn areas(here: &str) -> Vec<Cell> {
 /// An active order is not green: its state does not prove that the service runs.
 pub fn state(order: &ServiceOrder) -> Cell {
     let tone = match order.state {
+        state if order.provider_excluded && !state.is_final() => Some(Tone::Bad),
         OrderState::Waiting | OrderState::Providing => Some(Tone::Info),
         OrderState::Ending | OrderState::Retained => Some(Tone::Warning),
         OrderState::Refused | OrderState::Failed => Some(Tone::Bad),

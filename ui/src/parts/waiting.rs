@@ -57,6 +57,10 @@ impl ToDo {
                 &one.since,
             );
         }
+        if let Some(one) = &waiting.order_key {
+            let link = Cell::link(t!("kind-organisation-keys"), "/orders#key");
+            all.add(Me::of(ui).has(UserRole::Administrator), link, heading(&one.text), "-");
+        }
         if let Some(text) = ui.live.formats().as_ref().and_then(upgrade::waits) {
             all.add(decides(ui), Cell::link(t!("status-upgrade"), "/coordinators#upgrade"), text, "-");
         }

@@ -114,13 +114,25 @@ async fn order_is_delivered_billed_and_ended() -> Result<()> {
     let (request, access) = (Canary::new(), Canary::new());
     let document = ORDER.replace("B-2027-0815", &request.value);
     delivery(&market, &document, &request)?;
+    new_secrets(&market, &document)?;
+    // A later template must not reach an order that keeps its version.
+    let later = market.file("later.yaml", &TEMPLATE.replace("example/postgresql@", "example/later@"))?;
+    market.run(PROVIDER, &format!("apply --org o1 -f {later}"))?;
     change(&market, &document)?;
+    ensure!(!market.run(CUSTOMER, "get workload melde-db -o yaml")?.contains("example/later@"));
+    incident(&market)?;
     statements(&market)?;
     drill(&market)?;
     key_holders(&market, &request)?;
     by_hand(&market, &access)?;
-    ending(&market)?;
     serve.expect_running()?;
+    // Orders outlive their entry, and `order serve` still starts for them.
+    serve.kill()?;
+    ensure!(
+        market.say(PROVIDER, "delete catalogue postgresql --yes")?.err.contains("One order of this entry continues")
+    );
+    let _serve = market.serve(TEMPLATE, DELIVERY)?;
+    ending(&market, &document)?;
 
     // Control: the same search finds a reason, which is not sealed.
     let public = Canary::new();
@@ -175,6 +187,27 @@ fn change(market: &Market<'_>, document: &str) -> Result<()> {
     market.until("workload melde-db", "/spec/requirements/amounts/storageBytes", 4_u64 << 30).map(drop)
 }
 
+fn incident(market: &Market<'_>) -> Result<()> {
+    market.run(CUSTOMER, "create incident langsam --workload melde-db --reason Wartezeit")?;
+    ensure!(market.say(PROVIDER, "status")?.out.contains("one order has an open incident (melde-db)"));
+    ensure!(market.run(PROVIDER, "describe order melde-db")?.contains("Wartezeit"));
+    market.run(PROVIDER, "close incident langsam").map(drop)
+}
+
+/// The access data loses the password. A change must then not invent one that the workload does not have.
+fn new_secrets(market: &Market<'_>, document: &str) -> Result<()> {
+    let password =
+        || Ok::<_, anyhow::Error>(market.get(CUSTOMER, "order melde-db")?["status"]["access"]["password"].take());
+    let (before, fulfil) =
+        (password()?, format!("order fulfil melde-db -f {}", market.0.cli.path("delivery.yaml").display()));
+    market.run(PROVIDER, &format!("order fulfil melde-db --access {}", market.file("host.yaml", "host: db")?))?;
+    market.order(&document.replace("Bürgeramt", "Standesamt"))?;
+    refused(&market.say(PROVIDER, &fulfil)?, &["--new-secrets"]);
+    market.run(PROVIDER, &format!("{fulfil} --new-secrets --yes"))?;
+    ensure!(password()?.is_string() && password()? != before);
+    market.until("secret melde-db.zugang", "/spec/revision", 2).map(drop)
+}
+
 fn statements(market: &Market<'_>) -> Result<()> {
     market.run(PROVIDER, "order report melde-db restore 2")?;
     let rows = |context| -> Result<Vec<String>> {
@@ -212,6 +245,7 @@ fn key_holders(market: &Market<'_>, request: &Canary) -> Result<()> {
     ensure!(market.say("bea", "create order-key")?.code == 8 && !reads("bea")?);
     ensure!(market.run(CUSTOMER, "create order-key")?.contains("admin, bea") && reads("bea")?);
     market.run(CUSTOMER, "delete role bea cloud-service-kunde --org kiel --yes")?;
+    ensure!(market.say(CUSTOMER, "status")?.out.contains("a former user still holds the key"));
     ensure!(market.run(CUSTOMER, "create order-key")?.contains("A new key has replaced"));
     ensure!(reads(CUSTOMER)? && !reads("bea")?);
     refused(&market.say(COORDINATOR, "create order-key")?, &["only users"]);
@@ -228,18 +262,26 @@ fn by_hand(market: &Market<'_>, access: &Canary) -> Result<()> {
     market.run(PROVIDER, &format!("order fulfil extern --access {file}"))?;
     let order = market.until_state("extern", "active")?;
     ensure!(order["status"]["access"] == json!({"port": "5432", "password": access.value}), "{order}");
+    // A recipe must not take over an order that has no workload.
+    market.order(
+        &ORDER.replace("melde-db", "extern").replace("entry: postgresql", "entry: beratung").replace("80}", "90}"),
+    )?;
+    let file = market.file("beratung.yaml", &DELIVERY.replace("entry: postgresql", "entry: beratung"))?;
+    ensure!(market.run(PROVIDER, &format!("order fulfil extern -f {file}"))?.contains("Do the work yourself"));
     Ok(())
 }
 
-fn ending(market: &Market<'_>) -> Result<()> {
-    refused(&market.say(CUSTOMER, "delete order melde-db --accept data-loss --yes")?, &["has the state active"]);
+fn ending(market: &Market<'_>, document: &str) -> Result<()> {
+    refused(&market.say(CUSTOMER, "delete order melde-db --accept data-loss --yes")?, &["still runs"]);
     market.run(CUSTOMER, "delete order melde-db --yes")?;
     ensure!(market.until_state("melde-db", "retained")?["status"]["access"].is_null());
     let again = market.say(CUSTOMER, "delete order melde-db --yes")?;
     ensure!(again.code == 0 && again.err.contains("--accept data-loss"), "{again:?}");
     market.until_state("melde-db", "retained")?;
     market.run(CUSTOMER, "delete order melde-db --accept data-loss --yes")?;
-    market.until_state("melde-db", "closed").map(drop)
+    market.until_state("melde-db", "closed")?;
+    refused(&market.order(document)?, &["has ended"]);
+    Ok(())
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -104,7 +104,7 @@ async fn programs_order_through_the_portal() -> Result<()> {
     let password = new["secret"].as_str().context("no secret")?;
     let [inner, outer, hook, tickets] = [Ports::free()?, Ports::free()?, Ports::free()?, Ports::free()?];
     market.file("hook.key", &BASE64.encode(&[7; 32]))?;
-    market.file("ticket.json", r#"{"title": "{{/data/order}}: {{/data/text}}", "ticket": "{{/data/reference}}"}"#)?;
+    market.file("ticket.json", r#"{"title": "{{/data/order}}: {{/data/text}}", "ticket": "{{/data/reference}}", "closed": "{{/data/closed}}"}"#)?;
     let mut config = json!({
         "listen": [
             {"address": format!("127.0.0.1:{inner}"), "network": "landesnetz"},
@@ -129,7 +129,8 @@ async fn programs_order_through_the_portal() -> Result<()> {
 
     guards(&shop, &Caller::new(inner, "shop", "wrong"))?;
     orders(&shop, &desk, &Caller::new(outer, "shop", password))?;
-    incidents(&shop, &desk, &receiver(tickets)?)?;
+    let tickets = receiver(tickets)?;
+    incidents(&shop, &desk, &tickets)?;
     broker(&shop)?;
 
     // The shop's receiver was away all the time, and the portal restarts. The last state of each order still arrives, once.
@@ -149,6 +150,9 @@ async fn programs_order_through_the_portal() -> Result<()> {
     let next =
         std::iter::from_fn(|| events.recv_timeout(PATIENCE).ok()).find(|one| one.body.contains("orders/melde-db"));
     ensure!(next.is_some_and(|next| !next.body.contains("\"state\":\"active\"")), "a delivered state was sent again");
+    // The log deletes the open incident with the order's workload.
+    let last: Value = serde_json::from_str(&tickets.recv_timeout(PATIENCE)?.body)?;
+    ensure!(last == json!({"title": "melde-db: bleibt", "ticket": "4711", "closed": true}), "{last}");
     let limited =
         (0..100).filter_map(|_| shop.get("/v1/none").ok()).find(|answer| answer.head.starts_with("http/1.1 429"));
     ensure!(limited.is_some_and(|answer| answer.header("retry-after") == "1"));
@@ -210,10 +214,12 @@ fn incidents(shop: &Caller, desk: &Caller, tickets: &mpsc::Receiver<Message>) ->
     shop.send("POST /v1/incidents", &incident)?.expect(201);
     shop.send("POST /v1/incidents", &incident)?.expect(200);
     let ticket = || Ok::<Value, anyhow::Error>(serde_json::from_str(&tickets.recv_timeout(PATIENCE)?.body)?);
-    ensure!(ticket()? == json!({"title": "melde-db: \"sehr\" langsam", "ticket": null}));
+    ensure!(ticket()? == json!({"title": "melde-db: \"sehr\" langsam", "ticket": null, "closed": false}));
     desk.until("/v1/incidents", "/items/0/reference", "4711")?;
     ensure!(desk.send("DELETE /v1/incidents/langsam", &json!({}))?.expect(200)["closed"] == true);
-    ensure!(ticket()?["ticket"] == "4711");
+    ensure!(ticket()? == json!({"title": "melde-db: \"sehr\" langsam", "ticket": "4711", "closed": true}));
+    shop.send("POST /v1/incidents", &json!({"name": "offen", "order": "melde-db", "text": "bleibt"}))?.expect(201);
+    ensure!(ticket()?["closed"] == false);
     Ok(())
 }
 

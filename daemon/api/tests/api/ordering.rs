@@ -40,8 +40,9 @@ pub fn steps() -> Vec<OrderStep> {
 pub fn order() -> ServiceOrder {
     let order = json!({
         "name": "w", "customer": "o", "entry": "e", "version": "17.1", "plan": "s", "consent": ["s"], "request": sealed(),
+        "providerExcluded": false, "hasWorkload": true,
         "provider": "p", "sharedWorkload": "v", "state": "ending", "since": 1, "until": 2, "activated": 1, "reason": "r",
-        "access": sealed(), "wanted": {"version": "18", "plan": "m", "request": sealed(), "approved": false},
+        "access": sealed(), "wanted": {"version": "18", "plan": "m", "request": sealed(), "approved": false, "exported": false},
         "export": {"digest": Hash([1; 32]), "at": 1}, "drill": {"at": 1, "seconds": 1},
     });
     from_value(order).unwrap()

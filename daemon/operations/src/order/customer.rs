@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use verbund_api::ProblemKind;
 use verbund_identity::Precondition;
-use verbund_model::catalogue::{OfferVersion, OrderName, OrderStep, ServiceOrder};
+use verbund_model::catalogue::{OfferVersion, OrderName, OrderState, OrderStep, ServiceOrder};
 use verbund_model::{CatalogueName, OrgName, PlanName, SiteName};
 use verbund_texts::listed;
 
@@ -14,7 +14,7 @@ use super::key::OrderKeys;
 use super::request::OrderRequest;
 use super::sealed::Place;
 use super::{Found, change, latest};
-use crate::client::{Change, Client};
+use crate::client::{self, Change, Client};
 use crate::failure::Failure;
 use crate::{catalogue, t};
 
@@ -92,7 +92,15 @@ impl OrderSpec {
             Some(order) if order.entry != self.entry => {
                 return conflict(t!("order-other-entry", order = name.as_str(), entry = order.entry.as_str()));
             }
+            Some(order)
+                if matches!(order.state, OrderState::Closed | OrderState::Retained) || order.is_over(client::now()) =>
+            {
+                return conflict(t!("order-has-ended", order = name.as_str()));
+            }
             Some(order) if self.is_that_of(order, keys) => return Ok(None),
+            Some(order) if order.provider_excluded => {
+                return conflict(t!("order-provider-excluded", provider = order.provider.as_str()));
+            }
             other => other,
         };
         let version = self.version.as_ref().or(running.map(|order| latest(order).0));

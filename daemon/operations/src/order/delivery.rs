@@ -103,7 +103,7 @@ impl Delivery {
     }
 
     /// Fails with everything in which the recipe does not fit its workload or its offer.
-    pub(super) fn check(&self, template: &Workload, offer: &Offer) -> Result<(), Failure> {
+    pub(super) fn check(&self, template: &Workload, offer: Option<&Offer>) -> Result<(), Failure> {
         let (document, mut faults) = (document_of(template), Vec::new());
         let pointed =
             self.access.values().filter_map(|one| if let AccessValue::At(at) = one { Some(at) } else { None });
@@ -122,7 +122,7 @@ impl Delivery {
         for name in self.secrets.keys().filter(|name| !needed(name)) {
             faults.push(t!("delivery-secret-unused", secret = name.as_str()));
         }
-        let secrets = self.secrets(&Access::new());
+        let secrets = self.secrets(template, &Access::new());
         for value in self.access.values() {
             if let AccessValue::Secret(path) = value
                 && secret_at(&secrets, path).is_none()
@@ -145,7 +145,7 @@ impl Delivery {
         Err(faults.iter().fold(Failure::new(problem), |failure, fault| failure.and_remedy(fault)))
     }
 
-    /// Returns the document of the workload with this name. It still has the template's organisation and customer.
+    /// Returns the document of the workload with this name. It still has the template's customer.
     pub(super) fn document(
         &self,
         template: &Workload,
@@ -171,8 +171,8 @@ impl Delivery {
         document
     }
 
-    /// Returns the values of the secrets. Random ones are new, unless the customer already has them in `access`.
-    pub(super) fn secrets(&self, access: &Access) -> Secrets {
+    /// Returns the values of a workload's secrets. Random ones are new, unless the customer already has them in `access`.
+    pub(super) fn secrets(&self, workload: &Workload, access: &Access) -> Secrets {
         let value = |path: String, value: &SecretValue| {
             let is_there = |source: &AccessValue| matches!(source, AccessValue::Secret(at) if *at == path);
             let known =
@@ -184,13 +184,25 @@ impl Delivery {
                 }
             }
         };
-        let each = self.secrets.iter().map(|(name, keys)| {
+        let each = self.secrets.iter().filter(|(name, _)| workload.spec.secrets.contains(*name)).map(|(name, keys)| {
             (
                 name.clone(),
                 keys.iter().map(|(key, source)| (key.clone(), value(format!("{name}/{key}"), source))).collect(),
             )
         });
         each.collect()
+    }
+
+    /// Returns the names of the secrets with a random value that the access data needs, but `known` lacks.
+    pub(super) fn unknown_secrets(&self, known: &Access) -> Vec<SecretName> {
+        let unknown = self.access.iter().filter(|(name, _)| !known.contains_key(*name));
+        let random = unknown.filter_map(|(_, source)| {
+            let AccessValue::Secret(path) = source else { return None };
+            let (name, key) = path.split_once('/')?;
+            let (name, keys) = self.secrets.get_key_value(&name.parse().ok()?)?;
+            matches!(keys.get(key)?, SecretValue::Random).then(|| name.clone())
+        });
+        random.collect()
     }
 
     /// Returns the access data of the workload with this document and these secrets.
@@ -205,15 +217,15 @@ impl Delivery {
 }
 
 impl Setting {
-    fn fault(&self, offer: &Offer) -> Option<String> {
+    fn fault(&self, offer: Option<&Offer>) -> Option<String> {
         let at = self.at.as_str();
         match (&self.parameter, &self.plans, &self.order) {
             (Some(name), None, None) => {
-                let is_known = offer.plans.iter().any(|plan| plan.parameters.properties.contains_key(name));
+                let is_known = offer?.plans.iter().any(|plan| plan.parameters.properties.contains_key(name));
                 (!is_known).then(|| t!("delivery-parameter", at = at, name = name.as_str()))
             }
             (None, Some(values), None) => {
-                let lacking = offer.plans.iter().find(|plan| !values.contains_key(&plan.name));
+                let lacking = offer?.plans.iter().find(|plan| !values.contains_key(&plan.name));
                 lacking.map(|plan| t!("delivery-plan", at = at, plan = plan.name.as_str()))
             }
             (None, None, Some(_)) => None,

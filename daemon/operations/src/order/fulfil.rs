@@ -5,12 +5,15 @@ mod workload;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
+use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
+use verbund_api::ProblemKind;
 use verbund_model::WorkloadName;
-use verbund_model::catalogue::{Offer, OrderName, OrderState, OrderStep, ServiceOrder, ServicePlan};
+use verbund_model::catalogue::{Offer, OrderName, OrderState, OrderStep, ServiceOrder};
 use verbund_model::resource::Workload;
+use verbund_model::view::Kind;
 
 use super::delivery::{Delivery, document_of};
 use super::jobs::Job;
@@ -21,7 +24,8 @@ use super::transfer::{Parcel, add_images, is_within};
 use super::{Due, Found, latest, step_word};
 use crate::client::{Client, now};
 use crate::failure::Failure;
-use crate::{catalogue, placing, t};
+use crate::lists::Lists as _;
+use crate::{catalogue, placing, secret, t};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a command waits for a workload to start, to stop, or to be cleared.
@@ -45,6 +49,7 @@ fn idle(order: &ServiceOrder, due: Option<Due>) -> Progress {
     let name = order.name.as_str();
     Progress::Idle(match due {
         Some(Due::Approval) => t!("order-needs-approval", order = name),
+        Some(due) if order.is_by_hand() && due != Due::Drill => t!("order-by-hand", order = name),
         _ => t!("order-nothing-due", order = name, state = super::state_word(order.state)),
     })
 }
@@ -64,6 +69,7 @@ pub async fn set_access(client: &Client, found: &mut Found, access: &Access) -> 
 pub async fn by_hand(client: &Client, found: &mut Found, access: Option<&Access>) -> Result<Progress, Failure> {
     let due = Due::of(&found.order, now());
     match access {
+        Some(_) if found.order.state == OrderState::Waiting => return Ok(idle(&found.order, due)),
         Some(access) => set_access(client, found, access).await?,
         None if found.order.access.is_none() && matches!(due, Some(Due::Providing | Due::Access)) => {
             return Err(Failure::usage(t!("order-needs-access", order = found.order.name.as_str())));
@@ -92,13 +98,21 @@ impl Provider<'_> {
     /// Fails unless the author holds the provider's key, and the recipe fits its entry and its workload.
     pub async fn check(self) -> Result<OrderKeys, Failure> {
         let keys = OrderKeys::open(self.client).await?;
-        let (_, offer) = catalogue::offer(self.client, &self.delivery.entry, None).await?;
-        self.template(&keys, &offer).await?;
+        // Orders outlive their entry.
+        let offer = match catalogue::offer(self.client, &self.delivery.entry, None).await {
+            Ok((_, offer)) => Some(offer),
+            Err(missing) if missing.kind() == Some(ProblemKind::NotFound) => {
+                (self.tell)(&t!("delivery-no-entry", entry = self.delivery.entry.as_str()));
+                None
+            }
+            Err(failure) => return Err(failure),
+        };
+        self.template(&keys, offer.as_deref()).await?;
         Ok(keys)
     }
 
     /// Returns the workload that is copied. It may have changed since the start, so this checks it again.
-    async fn template(self, keys: &OrderKeys, offer: &Offer) -> Result<Workload, Failure> {
+    async fn template(self, keys: &OrderKeys, offer: Option<&Offer>) -> Result<Workload, Failure> {
         let template = placing::workload(self.client, &self.delivery.workload).await?;
         if template.organisation != keys.organisation {
             let (workload, owner) = (template.name.as_str(), template.organisation.as_str());
@@ -123,8 +137,9 @@ impl Provider<'_> {
     pub async fn advance(self, name: &OrderName) -> Result<Progress, Failure> {
         let (mut found, keys) = self.own(name).await?;
         let (waits, step) = match Due::of(&found.order, now()) {
+            Some(due) if due.needs_a_person(&found.order) => return Ok(idle(&found.order, Some(due))),
             Some(Due::Providing) => return self.provide(&mut found, &keys).await,
-            Some(Due::Access) => return self.take_over(&mut found).await,
+            Some(Due::Access) => return self.renew(name).await,
             Some(Due::Stopping) => (self.stop(name, &keys.organisation).await?, OrderStep::Stopped {}),
             Some(Due::Clearing) => (self.clear(name).await?, OrderStep::Cleared {}),
             due => return Ok(idle(&found.order, due)),
@@ -177,20 +192,30 @@ impl Provider<'_> {
         };
         let is_new = order.state == OrderState::Providing;
         let exported = keys.request(&order, &order.request).and_then(|before| before.export);
-        let export = request.export.as_ref().filter(|export| !is_new && exported.as_ref() != Some(export));
+        let needs_export = order.wanted.as_ref().is_some_and(|wanted| !wanted.exported);
+        let export = request.export.as_ref().filter(|export| needs_export && exported.as_ref() != Some(export));
         let import = request.import.as_ref().filter(|_| is_new);
         let mut faults = request.faults(plan);
-        faults.extend(
-            [(export, Job::Export), (import, Job::Restore)]
-                .into_iter()
-                .filter_map(|(to, job)| self.cannot_transfer(to?, job)),
-        );
+        let transfers = [(export, Job::Export), (import, Job::Restore)];
+        faults.extend(transfers.into_iter().filter_map(|(to, job)| self.cannot_transfer(to?, job)));
         if !faults.is_empty() {
             return self.decline(found, faults.join("; ")).await;
         }
-        let document = self.document(keys, &offer, &order.name, plan, &request, json!(order.customer)).await?;
-        let before = keys.access(&order).unwrap_or_default();
-        let secrets = self.delivery.secrets(&before);
+        let before = self.known_access(&order, keys).await?;
+        // The export comes first, so that nothing has changed if it fails.
+        if let Some(to) = export {
+            let (parcel, workload) = (Parcel::new()?, placing::workload(self.client, &order.name).await?);
+            self.delivery.run(Job::Export, &order.name, &before, &parcel.data()).await?;
+            let (_, present) = catalogue::offer(self.client, &order.entry, Some(&order.version)).await?;
+            match self.push(&parcel, to, &present, &request, document_of(&workload)).await {
+                Ok(digest) => found.take(self.client, OrderStep::Exported { digest }).await?,
+                Err(failure) => return self.decline_transfer(found, &failure).await,
+            };
+        }
+        let original = self.original(&order, keys, &offer).await?;
+        let mut document = self.delivery.document(&original, &order.name, plan, &request.parameters);
+        document["spec"]["customer"] = json!(order.customer);
+        let secrets = self.delivery.secrets(&original, &before);
         let access = self.delivery.access(&document, &secrets);
         // Passwords are stored in the order before the workload gets them, so that a restart does not invent others.
         if order.access.is_none() || access != before {
@@ -206,30 +231,32 @@ impl Provider<'_> {
             }
             self.delivery.run(Job::Restore, &order.name, &access, &parcel.data()).await?;
         }
-        if let Some(to) = export {
-            let parcel = Parcel::new()?;
-            self.delivery.run(Job::Export, &order.name, &access, &parcel.data()).await?;
-            match self.push(&parcel, to, &offer, &request, document).await {
-                Ok(digest) => found.take(self.client, OrderStep::Exported { digest }).await?,
-                Err(failure) => return self.decline_transfer(found, &failure).await,
-            };
-        }
         finish(self.client, found, OrderStep::Provided {}).await
     }
 
-    async fn document(
-        self,
-        keys: &OrderKeys,
-        offer: &Offer,
-        name: &WorkloadName,
-        plan: &ServicePlan,
-        request: &OrderRequest,
-        customer: Value,
-    ) -> Result<Value, Failure> {
-        let template = self.template(keys, offer).await?;
-        let mut document = self.delivery.document(&template, name, plan, &request.parameters);
-        (document["spec"]["organisation"], document["spec"]["customer"]) = (json!(keys.organisation), customer);
-        Ok(document)
+    /// Returns the workload to which the recipe applies. The template may be that of a later version by now, so an order
+    /// that keeps its version keeps its own workload.
+    async fn original(self, order: &ServiceOrder, keys: &OrderKeys, offer: &Offer) -> Result<Rc<Workload>, Failure> {
+        let own = self.client.named(Kind::Workload, order.name.as_str()).await?;
+        if let Some(own) = own.filter(|_| order.activated.is_some() && offer.version == order.version) {
+            return Ok(own);
+        }
+        let present = catalogue::offer(self.client, &order.entry, None).await.ok();
+        let is_present = present.is_some_and(|(_, present)| present.version == offer.version);
+        self.template(keys, is_present.then_some(offer)).await.map(Rc::new)
+    }
+
+    /// Returns the order's access data. Fails if the workload has a password that is missing there, because new access
+    /// data would replace the customer's only copy by a wrong one.
+    async fn known_access(self, order: &ServiceOrder, keys: &OrderKeys) -> Result<Access, Failure> {
+        let known = keys.access(order).unwrap_or_default();
+        for name in self.delivery.unknown_secrets(&known) {
+            if secret::find(self.client, &order.name, &name).await?.is_some() {
+                let problem = t!("delivery-secret-lost", secret = name.as_str(), order = order.name.as_str());
+                return Err(Failure::new(problem));
+            }
+        }
+        Ok(known)
     }
 
     /// Returns why data cannot be moved to or from an artifact. Customers name it, so its registry must be a listed one.
@@ -271,23 +298,24 @@ impl Provider<'_> {
         self.decline(found, t!("order-transfer-failed")).await
     }
 
-    /// Refuses a change, or gives a new order up with its workload.
+    /// Refuses a change, or gives a new order up.
     async fn decline(self, found: &mut Found, reason: String) -> Result<Progress, Failure> {
         const MAX_REASON: usize = 1_000;
-        if found.order.state == OrderState::Providing {
-            self.stop(&found.order.name, &found.order.provider).await?;
-        }
         let reason: String = reason.chars().take(MAX_REASON).collect();
         found.take(self.client, found.declining(reason.clone())).await?;
         Ok(Progress::Declined(reason))
     }
 
-    /// Replaces the secrets of a workload that was taken over, because the former provider knows them.
-    async fn take_over(self, found: &mut Found) -> Result<Progress, Failure> {
-        let workload = placing::workload(self.client, &found.order.name).await?;
-        let secrets = self.delivery.secrets(&Access::new());
+    /// Replaces the secrets of an order's workload and its access data, for example because a former provider knows them.
+    pub async fn renew(self, name: &OrderName) -> Result<Progress, Failure> {
+        let (mut found, _) = self.own(name).await?;
+        if found.order.state != OrderState::Providing && !found.order.serves(now()) {
+            return Ok(idle(&found.order, None));
+        }
+        let workload = placing::workload(self.client, name).await?;
+        let secrets = self.delivery.secrets(&workload, &Access::new());
         self.seal(&workload, &secrets, true).await?;
-        set_access(self.client, found, &self.delivery.access(&document_of(&workload), &secrets)).await?;
+        set_access(self.client, &mut found, &self.delivery.access(&document_of(&workload), &secrets)).await?;
         Ok(Progress::Done(t!("order-step-access")))
     }
 }

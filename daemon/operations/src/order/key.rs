@@ -3,6 +3,7 @@
 //! Its private half is in the state, sealed for the personal sealing key of each user who may read orders. So no key file
 //! is passed around. When a user loses that right, a new key replaces the old one, which stays sealed for the new one.
 
+use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_api::ProblemKind;
@@ -16,6 +17,8 @@ use zeroize::Zeroizing;
 use crate::client::{Change, Client};
 use crate::directive::sealed::{opener, register};
 use crate::failure::Failure;
+use crate::lists::Lists;
+use crate::status::Waits;
 use crate::{from_resource, read_all, t};
 
 /// The purposes of the sealed private halves (HPKE `info`).
@@ -120,24 +123,60 @@ impl KeyReport {
     }
 }
 
+/// Returns the keys of the users who may read an organisation's orders.
+fn entitled(
+    organisation: &OrgName,
+    bindings: &[impl Borrow<RoleBinding>],
+    keys: &[impl Borrow<RegisteredKey>],
+) -> BTreeMap<KeyId, UserId> {
+    let bindings = bindings.iter().map(Borrow::borrow);
+    let users: BTreeSet<&UserId> = bindings
+        .filter(|one| one.organisation == *organisation && ROLES.contains(&one.role))
+        .map(|one| &one.user)
+        .collect();
+    let entitled = keys.iter().map(Borrow::borrow).filter_map(|key| match &key.owner {
+        KeyOwner::User { organisation: of, user } if of == organisation && !key.revoked && users.contains(user) => {
+            Some((key.id, user.clone()))
+        }
+        _ => None,
+    });
+    entitled.collect()
+}
+
+/// Returns the work of an administrator if a holder of the reader's key has lost that right, or a user has asked for it.
+pub async fn waiting(lists: &impl Lists) -> Result<Option<Waits>, Failure> {
+    let Some(own) = lists.own_organisation().await else { return Ok(None) };
+    let all = lists.all(Kind::OrganisationKey).await?;
+    let Some(resource) = all.iter().find(|one| one.metadata.name == own.as_str()) else { return Ok(None) };
+    let stored: OrganisationKey = from_resource(resource)?;
+    let (bindings, keys) =
+        (lists.all_typed::<RoleBinding>(Kind::RoleBinding).await?, lists.all_typed::<RegisteredKey>(Kind::Key).await?);
+    let (entitled, asked) =
+        (entitled(&own, &bindings, &keys), lists.all_typed::<PublicSealingKey>(Kind::SealingKey).await?);
+    let lacking = asked.iter().filter(|one| !stored.holders.contains_key(&one.holder));
+    let lacking: BTreeSet<&UserId> = lacking.filter_map(|one| entitled.get(&one.holder)).collect();
+    let text = match (stored.holders.keys().all(|holder| entitled.contains_key(holder)), lacking.is_empty()) {
+        (true, true) => return Ok(None),
+        (true, false) => t!("order-key-asked", users = verbund_texts::listed(lacking)),
+        (false, _) => t!("order-key-outdated"),
+    };
+    let (since, command) = (resource.metadata.changed.clone(), "verbund create order-key".to_owned());
+    Ok(Some(Waits { name: own.to_string(), since, text, command, mine: true, urgent: false }))
+}
+
 /// Registers the author's sealing key. An administrator also creates the organisation's key, and shares it with exactly the
 /// users who may read orders. `replace` creates a new key even if the author cannot open the old one, which is then lost.
 pub async fn set_up(client: &Client, replace: bool) -> Result<KeyReport, Failure> {
     let ((organisation, me), own) = (user(client).await?, client.author().await?.id());
     client.write_if(register(client).await?).await?;
-    let mut bindings = read_all::<RoleBinding>(client, Kind::RoleBinding).await?;
-    bindings.retain(|one| one.organisation == organisation && ROLES.contains(&one.role));
-    let entitled = |key: RegisteredKey| match key.owner {
-        KeyOwner::User { organisation: of, user } if of == organisation && !key.revoked => {
-            bindings.iter().any(|one| one.user == user).then_some((key.id, user))
-        }
-        _ => None,
-    };
-    let entitled: BTreeMap<KeyId, UserId> =
-        read_all(client, Kind::Key).await?.into_iter().filter_map(entitled).collect();
+    let bindings = read_all::<RoleBinding>(client, Kind::RoleBinding).await?;
+    let entitled = entitled(&organisation, &bindings, &read_all::<RegisteredKey>(client, Kind::Key).await?);
     let before = stored(client, &organisation).await?;
     let mut after = before.as_ref().map(|(_, stored)| stored.clone());
-    if bindings.iter().any(|one| one.user == me && one.role == UserRole::Administrator) {
+    if bindings
+        .iter()
+        .any(|one| (&one.organisation, &one.user, one.role) == (&organisation, &me, UserRole::Administrator))
+    {
         let registered = read_all::<PublicSealingKey>(client, Kind::SealingKey).await?.into_iter();
         let holders =
             registered.filter(|one| entitled.contains_key(&one.holder)).map(|one| (one.holder, one.key)).collect();

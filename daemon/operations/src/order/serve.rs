@@ -88,8 +88,7 @@ impl Provider<'_> {
     fn due(self, mirror: &Mirror, own: &OrgName) -> BTreeSet<OrderName> {
         let (now, mut orders) = (now(), mirror.typed::<ServiceOrder>(Kind::Order));
         orders.retain(|order| order.entry == self.delivery.entry && order.provider == *own);
-        let is_due =
-            |order: &ServiceOrder| Due::of(order, now).is_some_and(|due| !matches!(due, Due::Approval | Due::Drill));
+        let is_due = |order: &ServiceOrder| Due::of(order, now).is_some_and(|due| !due.needs_a_person(order));
         orders.iter().filter(|order| is_due(order)).map(|order| order.name.clone()).collect()
     }
 }

@@ -35,6 +35,8 @@ pub struct Waiting {
     pub tasks: Vec<Waits>,
     /// The work of a provider, one entry for each kind of work.
     pub orders: Vec<(Due, Waits)>,
+    /// The key for orders must be shared again.
+    pub order_key: Option<Waits>,
     /// The format that can be switched on after an update, with its changes.
     pub upgrade: Option<String>,
 }
@@ -76,6 +78,7 @@ impl Waiting {
             evidence: evidence(lists, decides).await.unwrap_or_default(),
             tasks: crate::task::open(lists, decides).await.unwrap_or_default(),
             orders: crate::order::waiting(lists).await.unwrap_or_default(),
+            order_key: crate::order::key::waiting(lists).await.unwrap_or_default(),
             upgrade: None,
         }
     }
@@ -84,7 +87,7 @@ impl Waiting {
     pub fn count(&self) -> usize {
         let all =
             self.sites.iter().chain(&self.proposals).chain(&self.exceptions).chain(&self.evidence).chain(&self.tasks);
-        all.filter(|one| one.mine).count() + self.orders.len()
+        all.filter(|one| one.mine).count() + self.orders.len() + self.order_key.iter().len()
     }
 }
 

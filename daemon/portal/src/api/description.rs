@@ -69,8 +69,7 @@ fn orders(to: &mut Description) {
         .problems(&[P::NotFound])
         .answers::<Order>(200, "The order.", INDEX)
         .end();
-    let summary = "Changes an order, or places a refused, withdrawn or failed one again.";
-    step(to.patch("/v1/orders/{name}", "changeOrder", "orders", summary)).body::<OrderPatch>().end();
+    step(to.patch("/v1/orders/{name}", "changeOrder", "orders", "Changes an order.")).body::<OrderPatch>().end();
     step(to.delete(
         "/v1/orders/{name}",
         "endOrder",

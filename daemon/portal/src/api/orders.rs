@@ -67,6 +67,10 @@ pub async fn change(call: &Call<'_>, name: &OrderName) -> Result<Reply, Failure>
     let patch: OrderPatch = call.json()?;
     let (found, keys) = (seen(call, name).await?, OrderKeys::open(call.client()).await?);
     let (order, (version, plan, request)) = (&found.order, order::latest(&found.order));
+    // A request that arrives late must not place a withdrawn order again.
+    if order.state.is_final() {
+        return Err(Failure::new(t!("order-has-ended", order = name.as_str())).of_kind(ProblemKind::Conflict));
+    }
     let request = patch.request.or_else(|| keys.request(order, request));
     let spec = OrderSpec {
         customer: Some(order.customer.clone()),

@@ -90,6 +90,8 @@ pub struct Order {
     version: OfferVersion,
     plan: PlanName,
     provider: OrgName,
+    /// Whether the provider is no longer a member. The service then costs nothing until another operator takes it over.
+    provider_excluded: bool,
     customer: OrgName,
     /// Sites that may process the customer's data. Empty for all sites.
     consent: BTreeSet<SiteName>,
@@ -144,6 +146,7 @@ impl Order {
             version: order.version,
             plan: order.plan,
             provider: order.provider,
+            provider_excluded: order.provider_excluded,
             customer: order.customer,
             consent: order.consent,
             since: time(order.since),

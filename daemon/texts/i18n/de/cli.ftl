@@ -7,6 +7,7 @@ cli-not-an-end = { $got } ist weder eine Dauer noch ein Datum. Beispiele: 24h, 9
 cli-not-an-entry = { $got } ist weder ein Index noch eine Zeit. Beispiele: 1234, 2026-12-15, „2026-12-15 03:10“
 column-resource = Ressource
 column-name = Name
+column-schema = Schema
 column-version = Version
 column-changed = Geändert
 column-id = Kennung

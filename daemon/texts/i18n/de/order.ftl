@@ -52,9 +52,9 @@ order-not-a-user = Nur Benutzer einer Organisation können Dienste bestellen ode
 order-key-lacking = Die Organisation { $organisation } hat keinen Schlüssel für Bestellungen
 order-key-lacking-remedy = Ihr Administrator legt ihn an mit: verbund create order-key
 order-key-not-held = Sie haben den Schlüssel für die Bestellungen von { $organisation } nicht
-order-key-not-held-remedy = Sie brauchen die Rolle cloud-service-kunde oder cloud-service-anbieter. Führen Sie „verbund create order-key“ aus, und bitten Sie danach Ihren Administrator, das auch zu tun.
+order-key-not-held-remedy = Fordern Sie ihn einmal mit „verbund create order-key“ an. Ihr Administrator teilt ihn dann mit demselben Befehl.
 order-key-lost-remedy = Bitten Sie einen Administrator, der ihn hat, diesen Befehl auszuführen. Hat ihn niemand mehr, ergänzen Sie --replace. Die versiegelten Teile vorhandener Bestellungen bleiben dann unlesbar, bis sie neu gesetzt werden.
-order-key-ask = Ihr Versiegelungsschlüssel ist eingetragen. Für den Bestellschlüssel von { $organisation } brauchen Sie die Rolle cloud-service-kunde oder cloud-service-anbieter. Danach führt Ihr Administrator aus: verbund create order-key
+order-key-ask = Sie haben den Bestellschlüssel von { $organisation } angefordert. Sie erhalten ihn, wenn Ihr Administrator „verbund create order-key“ ausführt, sofern Sie die Rolle cloud-service-kunde oder cloud-service-anbieter haben.
 order-key-holders = Diese Benutzer können die Bestellungen von { $organisation } lesen: { $users }
 order-key-replaced = Ein neuer Schlüssel hat den alten ersetzt. Frühere Inhaber können nicht lesen, was ab jetzt versiegelt wird; ändern Sie die Zugangsdaten, die sie kennen.
 order-key-others = Diese Benutzer haben den Schlüssel noch nicht: { $users }. Sie führen „verbund create order-key“ aus, danach ein Administrator noch einmal.
@@ -152,6 +152,7 @@ help-order-fulfil_name = Name der Bestellung
 help-order-fulfil_file = Die Arbeit wie „order serve“ tun, mit dessen Datei
 help-order-fulfil_access = Datei mit Adressen und Zugangsdaten für den Kunden, als Zeilen „Name: Wert“
 help-order-fulfil_drill = Die Daten der Bestellung in ein zweites Fachverfahren einspielen, prüfen und dieses wieder löschen
+help-order-fulfil_new-secrets = Die Geheimnisse des Fachverfahrens und die Zugangsdaten der Bestellung ersetzen
 help-order-report = Die Menge einer Einheit melden, die der Verbund nicht misst
 help-order-report_name = Name der Bestellung
 help-order-report_unit = Einheit eines Preises des Tarifs
@@ -174,3 +175,26 @@ help-get_month = Nur die Abrechnungen dieses Monats, etwa 2027-01
 help-describe_month = Nur die Abrechnungen dieses Monats, etwa 2027-01
 help-delete_accept-loss = Bei einer Bestellung: ihre aufbewahrten Daten sofort löschen lassen
 order-waits-starting = wartet, bis das Fachverfahren startet
+order-has-ended = Die Bestellung { $order } ist beendet; wählen Sie für eine neue Bestellung einen anderen Namen
+order-provider-excluded = Der Anbieter { $provider } ist ausgeschlossen. Niemand kann diese Änderung umsetzen, bis die Koordinatoren den Dienst übergeben
+order-by-hand = Die Bestellung { $order } wurde ohne Fachverfahren bereitgestellt. Erledigen Sie die Arbeit selbst, und halten Sie sie dann fest: verbund order fulfil { $order }
+order-still-runs = Der Dienst der Bestellung { $order } läuft noch; seine Daten können Sie freigeben, wenn er angehalten ist. So kündigen Sie: verbund delete order { $order }
+order-entry-has-orders = { $count ->
+    [one] Eine Bestellung dieses Eintrags läuft weiter, und Sie müssen sie weiter bereitstellen.
+   *[other] { $count } Bestellungen dieses Eintrags laufen weiter, und Sie müssen sie weiter bereitstellen.
+}
+order-due-incident = { $count ->
+    [one] eine Bestellung hat eine offene Störung
+   *[other] { $count } Bestellungen haben offene Störungen
+}
+order-key-asked = diese Benutzer warten, dass ein Administrator den Bestellschlüssel teilt: { $users }
+order-key-outdated = ein früherer Benutzer hat noch den Bestellschlüssel; ein Administrator muss ihn ersetzen
+order-state-orphaned = { $state }, Anbieter ausgeschlossen
+order-means-orphaned = Der Anbieter { $provider } ist ausgeschlossen und kennt weiterhin die Zugangsdaten. Der Dienst kostet nichts, bis die Koordinatoren ihn übergeben. Sie können ihn sofort beenden.
+order-means-ended-orphaned = Die Bestellung ist beendet. Ihr Anbieter { $provider } wurde ausgeschlossen und hat keine Löschung von Daten bestätigt.
+order-means-cleaning = Die Bestellung endete, bevor sie aktiv wurde. { $provider } entfernt, was schon eingerichtet war.
+delivery-no-entry = Im Katalog gibt es kein Angebot { $entry }, also keine neuen Bestellungen. Vorhandene werden weiter bereitgestellt.
+delivery-secret-lost = Das Fachverfahren hat das Geheimnis { $secret }, aber sein Wert fehlt in den Zugangsdaten, die Sie lesen können. Ersetzen Sie beide mit: verbund order fulfil { $order } --new-secrets -f DATEI
+confirm-new-secrets = Die Passwörter der Bestellung { $order } ersetzen? Die Programme des Kunden brauchen danach die neuen Zugangsdaten.
+page-order-outside-text = Dieser Dienst hat kein eigenes Fachverfahren. Sie erledigen die Arbeit deshalb selbst.
+status-waiting-orders = Das wartet auf Ihre Organisation:

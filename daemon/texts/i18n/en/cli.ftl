@@ -7,6 +7,7 @@ cli-not-an-end = { $got } is neither a duration nor a date. Examples: 24h, 90d, 
 cli-not-an-entry = { $got } is neither an index nor a time. Examples: 1234, 2026-12-15, "2026-12-15 03:10"
 column-resource = Resource
 column-name = Name
+column-schema = Schema
 column-version = Version
 column-changed = Changed
 column-id = ID

@@ -52,9 +52,9 @@ order-not-a-user = only users of an organisation can order or provide services; 
 order-key-lacking = organisation { $organisation } has no key for orders
 order-key-lacking-remedy = Its administrator creates one with: verbund create order-key
 order-key-not-held = you do not hold the key for the orders of { $organisation }
-order-key-not-held-remedy = You need the role cloud-service-kunde or cloud-service-anbieter. Run "verbund create order-key", then ask your administrator to run it, too.
+order-key-not-held-remedy = Ask for it once with "verbund create order-key". Your administrator then shares it with the same command.
 order-key-lost-remedy = Ask an administrator who holds it to run this command. If nobody holds it any longer, add --replace. The sealed parts of existing orders then stay unreadable until they are set again.
-order-key-ask = Your sealing key is registered. To get the key for the orders of { $organisation }, you need the role cloud-service-kunde or cloud-service-anbieter. Then your administrator runs: verbund create order-key
+order-key-ask = You have asked for the key for the orders of { $organisation }. You get it when your administrator runs "verbund create order-key", provided that you have the role cloud-service-kunde or cloud-service-anbieter.
 order-key-holders = These users can read the orders of { $organisation }: { $users }
 order-key-replaced = A new key has replaced the old one. Former holders cannot read what is sealed from now on; change the access data that they know.
 order-key-others = These users do not have the key yet: { $users }. They run "verbund create order-key", and then an administrator runs it again.
@@ -152,6 +152,7 @@ help-order-fulfil_name = Name of the order
 help-order-fulfil_file = Do the work as "order serve" does, with its file
 help-order-fulfil_access = File with addresses and credentials for the customer, as lines "name: value"
 help-order-fulfil_drill = Restore the order's data into a second workload, check it, and delete that again
+help-order-fulfil_new-secrets = Replace the secrets of the order's workload, and its access data
 help-order-report = Report the quantity of a unit that the federation does not measure
 help-order-report_name = Name of the order
 help-order-report_unit = Unit of one of the plan's prices
@@ -174,3 +175,26 @@ help-get_month = Only the statements of this month, such as 2027-01
 help-describe_month = Only the statements of this month, such as 2027-01
 help-delete_accept-loss = For an order: have its retained data deleted now
 order-waits-starting = waiting for the workload to start
+order-has-ended = order { $order } has ended; choose another name for a new order
+order-provider-excluded = the provider { $provider } is excluded, so nobody can make this change until coordinators hand the service over
+order-by-hand = Order { $order } was provided without a workload. Do the work yourself, then record it: verbund order fulfil { $order }
+order-still-runs = the service of order { $order } still runs; you can release its data after it has stopped. To give notice: verbund delete order { $order }
+order-entry-has-orders = { $count ->
+    [one] One order of this entry continues, and you must still deliver it.
+   *[other] { $count } orders of this entry continue, and you must still deliver them.
+}
+order-due-incident = { $count ->
+    [one] one order has an open incident
+   *[other] { $count } orders have open incidents
+}
+order-key-asked = these users wait for an administrator to share the key for orders: { $users }
+order-key-outdated = a former user still holds the key for orders; an administrator must replace it
+order-state-orphaned = { $state }, provider excluded
+order-means-orphaned = The provider { $provider } is excluded, and still knows the access data. The service costs nothing until coordinators hand it over. You can end it at once.
+order-means-ended-orphaned = The order has ended. Its provider { $provider } was excluded, and has not confirmed that it deleted any data.
+order-means-cleaning = The order has ended before it became active. { $provider } removes what was set up.
+delivery-no-entry = The catalogue has no offer { $entry }, so there are no new orders. Existing ones are still delivered.
+delivery-secret-lost = the workload has the secret { $secret }, but the access data that you can read lacks its value; replace both with: verbund order fulfil { $order } --new-secrets -f FILE
+confirm-new-secrets = Replace the passwords of order { $order }? The customer's programs need the new access data afterwards.
+page-order-outside-text = This service has no workload of its own, so you do the work yourself.
+status-waiting-orders = Waiting for your organisation:

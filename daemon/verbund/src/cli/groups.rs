@@ -41,7 +41,7 @@ pub fn grouped(root: Command) -> Command {
             text += &format!("  {:width$}  {about}\n", command.get_name());
         }
     }
-    text += &format!("\n{header}{}:{header:#}\n{{options}}", t!("help-options"));
+    text += &format!("{header}{}:{header:#}\n{{options}}", t!("help-options"));
     root.help_template(t!("help-template").replace("{all-args}", &text))
 }
 

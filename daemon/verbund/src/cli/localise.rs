@@ -92,6 +92,7 @@ fn localise(command: Command, words: &str) -> Command {
     // Options have the texts of the command that defines them.
     let id = if words.is_empty() { "help".to_owned() } else { command_id(grammar::defined_as(words)) };
     let command = if is_long { command.long_about(about.clone()) } else { command };
+    let mut position = 0;
     let command = command
         .about(short.to_owned())
         .display_order(0)
@@ -100,7 +101,11 @@ fn localise(command: Command, words: &str) -> Command {
         .subcommand_value_name(t!("help-usage-command"))
         .disable_help_flag(true)
         .disable_version_flag(true)
-        .mut_args(|arg| localise_argument(arg, &id))
+        .mut_args(|arg| {
+            // Under a heading of their own, clap would sort positional arguments by name.
+            position += 1;
+            localise_argument(if arg.is_positional() { arg.display_order(position) } else { arg }, &id)
+        })
         .arg(
             Arg::new("help")
                 .short('h')

@@ -54,6 +54,8 @@ pub struct Fulfil {
     pub access: Option<PathBuf>,
     #[arg(long, requires = "file")]
     pub drill: bool,
+    #[arg(long, requires = "file", conflicts_with = "drill")]
+    pub new_secrets: bool,
     #[command(flatten)]
     pub confirm: Confirm,
 }

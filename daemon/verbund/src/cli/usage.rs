@@ -34,7 +34,7 @@ pub fn explain(error: &clap::Error, arguments: &[OsString]) -> Option<String> {
         ErrorKind::ValueValidation => {
             let (got, argument) = (part(ContextKind::InvalidValue), part(ContextKind::InvalidArg));
             let reason = std::error::Error::source(error).map(verbund_errors::chain).unwrap_or_default();
-            t!("usage-invalid", got = got, argument = argument, reason = reason)
+            t!("usage-invalid", got = got, argument = argument, reason = verbund_texts::form(&reason))
         }
         // clap takes another word after kind and name for a subcommand.
         ErrorKind::ArgumentConflict if part(ContextKind::InvalidArg).is_empty() => {

@@ -5,7 +5,10 @@ pub mod show;
 use std::path::Path;
 
 use serde_json::{Value, json};
-use verbund_model::catalogue::{OrderState, OrderStep};
+use verbund_model::CatalogueName;
+use verbund_model::catalogue::{OrderState, OrderStep, ServiceOrder};
+use verbund_model::view::Kind;
+use verbund_operations::lists::Lists as _;
 use verbund_operations::order::delivery::Delivery;
 use verbund_operations::order::fulfil::{self, Progress, Provider};
 use verbund_operations::order::sealed::Access;
@@ -60,18 +63,32 @@ pub async fn delete(app: &App, client: &Client, delete: Delete) -> Result<Exit, 
     if !delete.accept_loss {
         return give_notice(app, client, found, OrderStep::End {}, yes).await;
     }
+    if found.order.serves(now()) {
+        return Err(Failure::new(t!("order-still-runs", order = name.as_str())));
+    }
     app.confirm(&t!("confirm-release-data", order = name.as_str()), yes)?;
     app.change(client, found.step(OrderStep::ReleaseData {})).await
+}
+
+/// Says how many orders continue without an entry that is about to be deleted.
+pub async fn warn_of_orders(client: &Client, entry: &CatalogueName) {
+    let is_open = |order: &ServiceOrder| !order.state.is_final();
+    // A site of an earlier release does not know orders.
+    let open = client.selected(Kind::Order, &format!("spec.entry={entry}"), is_open).await.unwrap_or_default();
+    if !open.is_empty() {
+        say(&t!("order-entry-has-orders", count = open.len()));
+    }
 }
 
 /// Ends an order, and says when its service stops.
 async fn give_notice(app: &App, client: &Client, found: Found, step: OrderStep, yes: bool) -> Result<Exit, Failure> {
     let order = &found.order;
-    if order.state == OrderState::Active {
+    if order.state == OrderState::Active && !order.provider_excluded {
         let (_, offer) = catalogue::offer(client, &order.entry, Some(&order.version)).await?;
         say(&offers::periods(offer.terms));
     }
-    let changes = matches!(order.state, OrderState::Waiting | OrderState::Providing | OrderState::Active);
+    let changes = matches!(order.state, OrderState::Waiting | OrderState::Providing | OrderState::Active)
+        || (order.provider_excluded && !order.state.is_final());
     app.confirm(&t!("confirm-end-order", order = order.name.as_str()), yes || !changes)?;
     let exit = app.change(client, found.step(step)).await?;
     let after = Found::read(client, &order.name).await?.order;
@@ -99,13 +116,23 @@ fn tell(text: &str) {
 async fn fulfil(
     app: &App,
     client: &Client,
-    Fulfil { name, file, access, drill, confirm }: Fulfil,
+    Fulfil { name, file, access, drill, new_secrets, confirm }: Fulfil,
 ) -> Result<Exit, Failure> {
     let progress = if let Some(file) = file {
         let delivery = Delivery::read(&file)?;
         let provider = Provider { client, delivery: &delivery, tell: &tell };
+        if new_secrets {
+            app.confirm(&t!("confirm-new-secrets", order = name.as_str()), confirm.yes)?;
+        }
+        let work = async {
+            match (drill, new_secrets) {
+                (true, _) => provider.drill(&name).await,
+                (_, true) => provider.renew(&name).await,
+                _ => provider.finish(&name).await,
+            }
+        };
         tokio::select! {
-            progress = async { if drill { provider.drill(&name).await } else { provider.finish(&name).await } } => progress?,
+            progress = work => progress?,
             _ = tokio::signal::ctrl_c() => return Err(Failure::new(t!("order-interrupted")).exit_with(Exit::Unknown)),
         }
     } else {

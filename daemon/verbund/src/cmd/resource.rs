@@ -239,6 +239,9 @@ pub async fn delete(app: &App, delete: Delete) -> Result<Exit, Failure> {
         let copies = placing::line(&placement, &Silences::ask(&client).await);
         say(&t!("delete-runs", workload = name.to_string(), copies = copies));
     }
+    if let Command::DeleteCatalogueEntry { name } = &command {
+        order::warn_of_orders(&client, name).await;
+    }
     app.confirm(&t!("confirm-delete", what = what.as_str()), delete.confirm.yes)?;
     let about = t!("about-delete", what = what);
     let precondition = delete.resource_version.map(Precondition::Version);

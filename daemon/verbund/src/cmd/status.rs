@@ -84,9 +84,11 @@ fn screen(status: &Status, issues: &[StatusIssue], waiting: &Waiting, paint: Pai
     for known in &status.notes {
         text += &format!("  {} {}\n", paint.paint(Tone::Faint, "·"), notice(known));
     }
-    let waiting = waits(waiting).render();
-    if !waiting.is_empty() {
-        text += &format!("\n{}\n{waiting}", paint.paint(Tone::Strong, &t!("status-waiting")));
+    for (title, table) in [(t!("status-waiting"), waits(waiting)), (t!("status-waiting-orders"), orders(waiting))] {
+        let rows = table.render();
+        if !rows.is_empty() {
+            text += &format!("\n{}\n{rows}", paint.paint(Tone::Strong, &title));
+        }
     }
     text += "\n";
     text += &facts(status).render();
@@ -111,8 +113,14 @@ fn waits(waiting: &Waiting) -> Table {
     some(|| t!("status-exception"), &waiting.exceptions, |count| t!("status-exceptions-more", count = count));
     some(|| t!("status-evidence"), &waiting.evidence, |count| t!("status-evidence-more", count = count));
     some(|| t!("status-task"), &waiting.tasks, |count| t!("status-tasks-more", count = count));
-    waiting.orders.iter().for_each(|(_, one)| table.row(vec![t!("kind-orders"), one.line()]));
     waiting.upgrade.iter().for_each(|text| table.row(vec![t!("status-upgrade"), text.clone()]));
+    table
+}
+
+fn orders(waiting: &Waiting) -> Table {
+    let mut table = Table::plain();
+    let all = waiting.orders.iter().map(|(_, one)| one).chain(&waiting.order_key);
+    all.for_each(|one| table.row(vec![t!("kind-orders"), one.line()]));
     table
 }
 

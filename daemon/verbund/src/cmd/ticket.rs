@@ -1,9 +1,11 @@
 //! `verbund create change`, `verbund create incident`, and `verbund close` for both: changes under which workloads
 //! move, and incidents.
 
+use verbund_model::catalogue::ServiceOrder;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Command, WorkloadName};
 use verbund_operations::changes::change as one;
+use verbund_operations::lists::Lists as _;
 use verbund_operations::ticket::{awaits, is_open};
 
 use super::resource::print_one;
@@ -42,6 +44,9 @@ pub async fn incident(app: &App, command: IncidentCommand) -> Result<Exit, Failu
         IncidentCommand::Show { name } => print_one(app, &client, Kind::Incident, name.as_str()).await,
         IncidentCommand::Open { name, workload, reason, customer } => {
             let about = t!("about-open-incident", name = name.to_string());
+            let order = client.named::<ServiceOrder>(Kind::Order, workload.as_str()).await.ok().flatten();
+            let own = client.own_organisation().await.filter(|own| order.is_some_and(|order| order.customer == *own));
+            let customer = customer.or(own);
             app.change(&client, one(about, Command::OpenIncident { name, workload, reason, customer })).await
         }
         IncidentCommand::Close { name } => {

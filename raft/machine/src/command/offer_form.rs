@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use verbund_model::catalogue::{Decimal, Offer, Parameter, ParameterType, Parameters, ServicePlan};
 use verbund_model::phrase::{self, ToPhrase};
-use verbund_model::resource::{CatalogueEntry, Schutzbedarf, Workload};
+use verbund_model::resource::{CatalogueEntry, Schutzbedarf};
 use verbund_model::{CatalogueName, Refusal};
 
 use super::form;
@@ -131,10 +131,11 @@ impl State {
     /// Checks the workload and the entries that an offer names.
     pub(super) fn check_relations(&self, entry: &CatalogueEntry, offer: &Offer) -> Result<(), Refusal> {
         if let Some(name) = &offer.workload {
-            let Workload { organisation, .. } = self.living(name)?;
-            if *organisation != entry.organisation {
-                return Err(conflict(phrase::workload_of_another(name, organisation)));
+            let workload = self.living(name)?;
+            if workload.organisation != entry.organisation {
+                return Err(conflict(phrase::workload_of_another(name, &workload.organisation)));
             }
+            super::order::check_promises(&entry.name, offer, workload)?;
         }
         const FIELD: &str = "document.dependsOn";
         let below = |chain: &str, of: &Offer| -> Vec<(CatalogueName, String)> {

@@ -14,6 +14,7 @@ use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::{CatalogueEntry, Consent, Millis, Site, Workload};
 use verbund_model::{Accepted, CatalogueName, OrgName, PlanName, Refusal, SiteName};
 
+pub(super) use self::ties::check_promises;
 use super::form;
 use super::sealing::check_sealed_keys;
 use crate::command_context::{CommandContext, Decision, conflict, invalid, within};
@@ -27,6 +28,9 @@ impl CommandContext<'_> {
         if let OrderStep::Place { customer, entry, version, plan, consent, request } = step {
             let placed = self.placed(name, customer, (entry, version, plan), consent, request)?;
             self.put_order(placed);
+            return Ok(self.changed());
+        }
+        if *step == (OrderStep::End {}) && self.stop_orphaned_workload(name)? {
             return Ok(self.changed());
         }
         let found = self.existing::<ServiceOrder>(name)?;
@@ -61,6 +65,7 @@ impl CommandContext<'_> {
             Some(until) => Err(conflict(phrase::order_runs_until(name, Phrase::Time(until)))),
             None => Ok(()),
         };
+        let has_workload = self.state.workload(name).is_some();
         let wanted = order.wanted.as_ref().filter(|_| order.serves(now));
         Ok(match (step, order.state, wanted) {
             (S::Change { version, plan, consent, request }, ..) if order.serves(now) => {
@@ -69,6 +74,7 @@ impl CommandContext<'_> {
             }
             (S::End {}, O::Waiting, _) => self.entering(order, O::Withdrawn, None),
             (S::End {}, O::Providing | O::Active, _) => self.ending(order),
+            (S::End {}, O::Ending, _) if order.provider_excluded && !has_workload => self.ending(order),
             (S::End {}, state, _) if state.is_final() || matches!(state, O::Ending | O::Retained) => same,
             (S::ReleaseData {}, O::Retained, _) => ServiceOrder { until: order.until.min(Some(now)), ..same },
 
@@ -88,13 +94,21 @@ impl CommandContext<'_> {
                 return Err(conflict(phrase::order_lacks_access(name)));
             }
             (S::Provided {}, O::Providing, _) => {
-                ServiceOrder { activated: Some(now), ..self.entering(order, O::Active, None) }
+                ServiceOrder { activated: Some(now), has_workload, ..self.entering(order, O::Active, None) }
             }
             (S::Provided {}, _, Some(wanted)) => {
                 self.check_room_for_lines(name)?;
                 let WantedChange { version, plan, request, .. } = wanted.clone();
-                let shared_workload = self.state.offer(&order.entry, &version).and_then(|offer| offer.workload);
-                ServiceOrder { version, plan, request, shared_workload, wanted: None, ..same }
+                let offer = self.state.offer(&order.entry, &version);
+                if let (Some(offer), Some(workload)) = (&offer, self.state.workload(name)) {
+                    check_promises(&order.entry, offer, &workload.value)?;
+                }
+                let shared_workload = offer.and_then(|offer| offer.workload);
+                ServiceOrder { version, plan, request, has_workload, shared_workload, wanted: None, ..same }
+            }
+            // A workload may have left data, which the next attempt must not find.
+            (S::Fail { reason }, O::Providing, _) if self.state.last_owner(name).is_some() => {
+                ServiceOrder { reason: checked(reason)?, ..self.ending(order) }
             }
             (S::Fail { reason }, O::Providing, _) => {
                 ServiceOrder { reason: checked(reason)?, ..self.entering(order, O::Failed, None) }
@@ -102,14 +116,15 @@ impl CommandContext<'_> {
             (S::Terminate { reason }, O::Active, _) => ServiceOrder { reason: checked(reason)?, ..self.ending(order) },
             (S::Stopped {}, O::Ending, _) => {
                 is_over()?;
-                if self.state.workload(name).is_some() {
+                if has_workload {
                     return Err(conflict(phrase::order_has_workload(name)));
                 }
                 self.entering(order, O::Retained, Some(now + self.retention(order)))
             }
-            (S::Cleared {}, O::Retained, _) => is_over().map(|()| self.entering(order, O::Closed, None))?,
+            (S::Cleared {}, O::Retained, _) => is_over().map(|()| self.entering(order, last_state(order), None))?,
             (S::Exported { digest }, ..) if order.serves(now) => {
-                ServiceOrder { export: Some(OrderExport { digest: *digest, at: now }), ..same }
+                let wanted = wanted.map(|wanted| WantedChange { exported: true, ..wanted.clone() });
+                ServiceOrder { export: Some(OrderExport { digest: *digest, at: now }), wanted, ..same }
             }
             (S::Drilled { seconds }, ..) if order.serves(now) => {
                 ServiceOrder { drill: Some(RestoreDrill { at: now, seconds: *seconds }), ..same }
@@ -169,6 +184,10 @@ impl CommandContext<'_> {
         }
         self.absent::<Workload>(name)?;
         let (provider, offer) = self.orderable(entry, version)?;
+        // The volumes of a deleted workload stay. Only those of this order's earlier attempt are known to be cleared.
+        if self.state.last_owner(name).is_some_and(|owner| owner != provider || self.state.order(name).is_none()) {
+            return Err(conflict(phrase::name_was_used(name)));
+        }
         let state =
             if approval(&offer, plan)? == Approval::Manual { OrderState::Waiting } else { OrderState::Providing };
         self.check_sealed_part("request", request, [customer, provider])?;
@@ -181,6 +200,8 @@ impl CommandContext<'_> {
             consent: self.checked_consent(consent)?,
             request: request.clone(),
             provider: provider.clone(),
+            provider_excluded: false,
+            has_workload: false,
             shared_workload: offer.workload,
             state,
             since: self.now,
@@ -227,7 +248,13 @@ impl CommandContext<'_> {
         };
         let approved = approval(&offer, plan)? == Approval::Automatic;
         self.check_sealed_part("request", request, [&order.customer, &order.provider])?;
-        Ok(WantedChange { version: version.clone(), plan: plan.clone(), request: request.clone(), approved })
+        Ok(WantedChange {
+            version: version.clone(),
+            plan: plan.clone(),
+            request: request.clone(),
+            approved,
+            exported: false,
+        })
     }
 
     fn checked_consent(&self, sites: &BTreeSet<SiteName>) -> Result<BTreeSet<SiteName>, Refusal> {
@@ -258,6 +285,15 @@ fn approval(offer: &Offer, name: &PlanName) -> Result<Approval, Refusal> {
         let all: Vec<&str> = offer.plans.iter().map(|plan| plan.name.as_str()).collect();
         invalid("plan", phrase::no_such_plan(name, all.join(", ")))
     })
+}
+
+/// Returns the state of an order whose data is deleted. One that was never active can be placed again.
+const fn last_state(order: &ServiceOrder) -> OrderState {
+    match (order.activated, &order.reason) {
+        (Some(_), _) => OrderState::Closed,
+        (None, Some(_)) => OrderState::Failed,
+        (None, None) => OrderState::Withdrawn,
+    }
 }
 
 fn not_possible(order: &ServiceOrder) -> Refusal {

@@ -42,6 +42,17 @@ pub fn workload(organisation: &str, customer: Option<&str>, spec: WorkloadSpec) 
     Command::ApplyWorkload { name: name("db"), organisation, customer, spec, expect: None, emergency: None }
 }
 
+pub fn shared_workload(spec: WorkloadSpec) -> Command {
+    Command::ApplyWorkload {
+        name: name("portal"),
+        organisation: name("b"),
+        customer: None,
+        spec,
+        expect: None,
+        emergency: None,
+    }
+}
+
 impl Market {
     pub fn new() -> Self {
         let mut country = Country::new();
@@ -62,6 +73,18 @@ impl Market {
         let mut market = Self { country, customer, provider };
         (0..3).for_each(|number| market.new_key(number));
         market.provide(publish("postgresql", &verbund_samples::offer()));
+        market
+    }
+
+    /// Returns a market with an active order of a service whose customers share the workload `portal`.
+    pub fn sharing() -> Self {
+        let (mut market, mut offer) = (Self::new(), verbund_samples::offer());
+        offer["workload"] = "portal".into();
+        market.provide(shared_workload(ordered_spec()));
+        market.provide(publish("postgresql", &offer));
+        market.step(market.placing("s", &[]));
+        market.step(OrderStep::SetAccess { access: market.sealed(&["kost", "b"]) });
+        market.step(OrderStep::Provided {});
         market
     }
 

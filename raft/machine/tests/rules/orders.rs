@@ -1,14 +1,14 @@
 //! The states of an order, who may change them, and what an order ties to its workload.
 
 use serde_json::json;
-use verbund_model::catalogue::{OrderState as State, OrderStep as Step};
+use verbund_model::catalogue::{OrderState as State, OrderStep as Step, ServiceOrder};
 use verbund_model::local::{Month, months_later};
 use verbund_model::resource::{Action, CopyPhase, Schutzbedarf, UserRole};
 use verbund_model::{Accepted, Command, Hash};
 
 use crate::country::{restored, unreachable};
 use crate::exclusions::{exclude, organisation_order};
-use crate::market::{DAY, Market, order, ordered_spec, publish, workload};
+use crate::market::{DAY, Market, order, ordered_spec, publish, shared_workload, workload};
 use crate::support::build::name;
 
 /// Returns a market whose order has this state.
@@ -18,7 +18,8 @@ fn reaching(state: State) -> Market {
         State::Waiting | State::Refused | State::Withdrawn => {
             market.step(market.placing("m", &[]));
         }
-        State::Providing | State::Failed => market.begin(&[]),
+        State::Failed => drop(market.step(market.placing("s", &[]))),
+        State::Providing => market.begin(&[]),
         _ => market.activate(&[]),
     }
     let steps = match state {
@@ -114,6 +115,35 @@ fn order_cannot_take_the_name_of_a_workload() {
     let mut market = Market::new();
     market.provide(workload("b", None, ordered_spec()));
     market.refused_step(market.placing("s", &[]), "workload");
+}
+
+#[test]
+fn order_cannot_take_the_name_of_a_deleted_workload() {
+    let mut market = Market::new();
+    market.provide(workload("b", None, ordered_spec()));
+    market.delete_workload();
+    market.refused_step(market.placing("s", &[]), "may have left data");
+}
+
+#[test]
+fn order_with_a_workload_fails_only_after_its_data_is_cleared() {
+    let mut market = reaching(State::Providing);
+    market.step(Step::Fail { reason: "nein".to_owned() });
+    market.refused_step(market.placing("s", &[]), "order db");
+    market.delete_workload();
+    market.step(Step::Stopped {});
+    market.step(Step::Cleared {});
+    assert_eq!(market.state(), State::Failed);
+    market.activate(&[]);
+}
+
+#[test]
+fn new_version_is_provided_only_if_the_workload_keeps_its_promises() {
+    let (mut market, mut offer) = (reaching(State::Active), verbund_samples::offer());
+    (offer["version"], offer["promises"]["schutzbedarf"]) = (json!("18"), json!("sehr-hoch"));
+    market.provide(publish("postgresql", &offer));
+    market.step(market.changing("18", "s"));
+    market.refused_step(Step::Provided {}, "promises something else");
 }
 
 #[test]
@@ -221,19 +251,70 @@ fn excluded_provider_charges_nothing_and_has_no_minimum_term() {
 }
 
 #[test]
+fn exclusion_of_the_provider_does_not_shorten_a_notice_period() {
+    let (mut market, mut offer) = (Market::new(), verbund_samples::offer());
+    offer["terms"]["noticeDays"] = json!(300);
+    market.provide(publish("postgresql", &offer));
+    market.activate(&["nord"]);
+    market.step(Step::End {});
+    let before = market.order();
+    exclude_provider(&mut market);
+    assert_eq!(market.order(), ServiceOrder { provider_excluded: true, ..before });
+}
+
+#[test]
+fn customer_stops_the_workload_of_an_excluded_provider() {
+    let mut market = Market::new();
+    market.activate(&["nord"]);
+    let copy = market.country.active("db").remove(0);
+    exclude_provider(&mut market);
+    market.step(Step::End {});
+    assert!(matches!(market.step(Step::End {}), Accepted::Unchanged { .. }));
+    market.country.receipt("db", copy.cluster.as_str(), copy.epoch);
+    assert_eq!(market.state(), State::Closed);
+    let (other, f) = (market.country.chefs[2].clone(), &mut market.country.f);
+    f.bind(&other, "c", "chef", UserRole::Softwarebetreiber, &[]);
+    market.refused(&other, workload("c", None, ordered_spec()), "may have left data");
+}
+
+/// Lets `c` take a workload of the excluded provider over.
+fn hand_over(market: &mut Market, workload: &str) {
+    let (taker, f) = (market.country.chefs[2].clone(), &mut market.country.f);
+    f.bind(&taker, "c", "chef", UserRole::Softwarebetreiber, &[]);
+    let action = Action::HandOverWorkload { workload: name(workload), organisation: name("c") };
+    let Accepted::Waiting { subject, .. } = f.act(&f.coordinator(0), Command::Propose { action }) else { panic!() };
+    f.act(&f.coordinator(1), Command::Approve { subject });
+    f.act(&taker, Command::TakeWorkload { proposal: subject });
+    market.provider = taker;
+}
+
+#[test]
+fn shared_workload_must_keep_the_promises() {
+    let (mut market, mut weaker) = (Market::sharing(), ordered_spec());
+    weaker.requirements.schutzbedarf = Schutzbedarf::Normal;
+    let (provider, mut offer) = (market.provider.clone(), verbund_samples::offer());
+    market.refused(&provider, shared_workload(weaker), "promises something else");
+    (offer["workload"], offer["promises"]["schutzbedarf"]) = (json!("portal"), json!("sehr-hoch"));
+    market.refused(&provider, publish("other", &offer), "promises something else");
+}
+
+#[test]
+fn new_operator_of_a_shared_workload_gets_its_orders() {
+    let mut market = Market::sharing();
+    exclude_provider(&mut market);
+    hand_over(&mut market, "portal");
+    let after = market.order();
+    assert_eq!((after.provider, after.provider_excluded, after.access), (name("c"), false, None));
+}
+
+#[test]
 fn new_operator_of_the_workload_becomes_the_provider() {
     let mut market = Market::new();
     market.activate(&["nord"]);
     exclude_provider(&mut market);
-    let (taker, f) = (market.country.chefs[2].clone(), &mut market.country.f);
-    f.bind(&taker, "c", "chef", UserRole::Softwarebetreiber, &[]);
-    let action = Action::HandOverWorkload { workload: name("db"), organisation: name("c") };
-    let Accepted::Waiting { subject, .. } = f.act(&f.coordinator(0), Command::Propose { action }) else { panic!() };
-    f.act(&f.coordinator(1), Command::Approve { subject });
-    f.act(&taker, Command::TakeWorkload { proposal: subject });
+    hand_over(&mut market, "db");
     let after = market.order();
     assert_eq!((after.provider, after.state, after.access), (name("c"), State::Active, None));
-    market.provider = taker;
     market.step(Step::SetAccess { access: market.sealed(&["kost", "c"]) });
     market.wait(70 * DAY);
     let last = &market.country.f.state.statements().last().unwrap().value;

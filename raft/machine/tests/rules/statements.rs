@@ -153,3 +153,30 @@ fn reported_usage_replaces_and_a_closed_month_is_corrected_in_the_running_one() 
         "reported unit cpu-hour",
     );
 }
+
+#[test]
+fn usage_has_the_price_of_the_present_plan() {
+    let (mut market, mut offer) = (Market::new(), verbund_samples::offer());
+    offer["plans"][1]["prices"][0] = serde_json::json!({"unit": "backup", "euros": "9"});
+    market.provide(crate::market::publish("postgresql", &offer));
+    market.activate(&[]);
+    for plan in ["m", "s"] {
+        market.step(market.changing("17.1", plan));
+        market.step(OrderStep::Provided {});
+    }
+    market.step(usage("2", None));
+    let statement = &market.country.f.state.statements().last().unwrap().value;
+    let backups = statement.lines.iter().filter(|line| line.unit.as_str() == "backup");
+    assert_eq!(backups.map(|line| line.cost.to_string()).collect::<Vec<_>>(), ["1", "0"]);
+}
+
+#[test]
+fn version_without_a_workload_is_not_measured() {
+    let (mut market, mut offer) = (Market::sharing(), verbund_samples::offer());
+    offer["version"] = "18".into();
+    market.provide(crate::market::publish("postgresql", &offer));
+    market.step(market.changing("18", "s"));
+    market.step(OrderStep::Provided {});
+    market.wait(70 * DAY);
+    assert_eq!(market.country.f.state.statements().last().unwrap().value.availability, None);
+}

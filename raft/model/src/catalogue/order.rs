@@ -30,6 +30,10 @@ pub struct ServiceOrder {
     pub request: SealedPart,
     /// Name of the organisation that provides the service.
     pub provider: OrgName,
+    /// Whether the provider is no longer a member. The service then costs nothing until another operator takes it over.
+    pub provider_excluded: bool,
+    /// Whether the service had a workload with the order's name when it was provided.
+    pub has_workload: bool,
     /// Name of the workload that all customers share. `null` if there is none.
     pub shared_workload: Option<WorkloadName>,
     /// State of the order.
@@ -71,7 +75,7 @@ words! {
         Refused = "refused",
         /// The customer has withdrawn the order.
         Withdrawn = "withdrawn",
-        /// The provider could not set the service up, or was excluded before.
+        /// The provider could not set the service up, or was excluded before it did.
         Failed = "failed",
     }
 }
@@ -95,6 +99,12 @@ impl ServiceOrder {
     #[must_use]
     pub fn serves(&self, now: Millis) -> bool {
         self.state == OrderState::Active || (self.state == OrderState::Ending && !self.is_over(now))
+    }
+
+    /// Returns true if the service was provided without a workload of its own. Only a person can change or stop it.
+    #[must_use]
+    pub const fn is_by_hand(&self) -> bool {
+        self.activated.is_some() && !self.has_workload
     }
 
     /// Returns true if the notice period or the retention has ended at `now`.
@@ -131,6 +141,8 @@ pub struct WantedChange {
     pub request: SealedPart,
     /// Whether the plan needs no approval, or a person of the provider has given it.
     pub approved: bool,
+    /// Whether the provider has exported the data for this change.
+    pub exported: bool,
 }
 
 /// An export of a customer's data to an OCI registry (DVS-014).
@@ -201,7 +213,7 @@ pub enum OrderStep {
     },
     /// The provider has set the service up, or has made the change.
     Provided {},
-    /// The provider cannot set the service up.
+    /// The provider cannot set the service up. If it has had a workload, it must stop and clear that before the order fails.
     Fail {
         /// Reason, 1 to 1,000 characters.
         reason: String,

@@ -519,7 +519,8 @@ sentences! {
     order_has_workload(order) "the workload of order {order} still exists; delete it first";
     workload_of_order(order, provider, customer) "{order} is an order; only {provider} can run its workload, with the customer {customer}";
     breaks_promise(entry) "the catalogue entry {entry} promises something else to the customer";
-    unit_not_reported(unit) "the plan has no price for a reported unit {unit}";
+    unit_not_reported(unit, units) "the plan has no price for a reported unit {unit}; it has: {units}";
+    name_was_used(name) "a deleted workload had the name {name} and may have left data; choose another name";
     statement_lines() "the statement's number of lines";
     data_is_retained(order) "the provider must keep the data of order {order} until its retention has ended";
     a_user() "a user";

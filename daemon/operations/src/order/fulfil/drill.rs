@@ -14,6 +14,7 @@ use super::{Progress, Provider, idle};
 use crate::client::now;
 use crate::failure::Failure;
 use crate::lists::Lists as _;
+use crate::order::delivery::Secrets;
 use crate::order::jobs::Job;
 use crate::order::sealed::Access;
 use crate::order::transfer::Parcel;
@@ -34,7 +35,9 @@ impl Provider<'_> {
         let plan = offer.plan(&order.plan).ok_or_else(|| Failure::internal("the order's version lacks its plan"))?;
         let second: WorkloadName = format!("drill-{}", sha256(name.as_str().as_bytes()).short()).parse()?;
         // The customer's consent is for the order's workload only, so this one requires the same sites by itself.
-        let mut document = self.document(&keys, &offer, &second, plan, &request, Value::Null).await?;
+        let original = self.original(order, &keys, &offer).await?;
+        let mut document = self.delivery.document(&original, &second, plan, &request.parameters);
+        document["spec"]["customer"] = Value::Null;
         let consent = self.client.named::<Consent>(Kind::Consent, name.as_str()).await?;
         let consent = consent.ok_or_else(|| resource::none(Kind::Consent, name.as_str()))?;
         require_sites(&mut document, &consent.sites)?;
@@ -43,7 +46,8 @@ impl Provider<'_> {
         self.remove(&second, &keys.organisation).await?;
         let (began, parcel) = (Instant::now(), Parcel::new()?);
         self.delivery.run(Job::Export, name, &access, &parcel.data()).await?;
-        let restored = self.restore(&second, &document, &parcel).await;
+        let restored =
+            self.restore(&second, &document, &self.delivery.secrets(&original, &Access::new()), &parcel).await;
         let seconds = u32::try_from(began.elapsed().as_secs()).unwrap_or(u32::MAX);
         let removed = self.remove(&second, &keys.organisation).await;
         restored.and(removed)?;
@@ -51,10 +55,15 @@ impl Provider<'_> {
         Ok(Progress::Done(t!("order-drilled", seconds = seconds)))
     }
 
-    async fn restore(self, second: &WorkloadName, document: &Value, parcel: &Parcel) -> Result<(), Failure> {
-        let secrets = self.delivery.secrets(&Access::new());
-        self.until(second, async || self.start(second, document, &secrets).await).await?;
-        let access = self.delivery.access(document, &secrets);
+    async fn restore(
+        self,
+        second: &WorkloadName,
+        document: &Value,
+        secrets: &Secrets,
+        parcel: &Parcel,
+    ) -> Result<(), Failure> {
+        self.until(second, async || self.start(second, document, secrets).await).await?;
+        let access = self.delivery.access(document, secrets);
         self.delivery.run(Job::Restore, second, &access, &parcel.data()).await?;
         self.delivery.run(Job::Check, second, &access, &parcel.data()).await
     }

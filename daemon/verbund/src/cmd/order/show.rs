@@ -2,12 +2,14 @@
 
 use verbund_client::from_resource;
 use verbund_model::catalogue::{MonthlyStatement, ServiceOrder};
+use verbund_model::resource::Incident;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::catalogue::Entry;
 use verbund_operations::catalogue::facts::Known;
 use verbund_operations::lists::Lists as _;
 use verbund_operations::order::key::OrderKeys;
 use verbund_operations::order::statement;
+use verbund_texts::happened;
 use verbund_view::{Table, clean_text, focus, offers, orders};
 
 use crate::client::{Client, now, say};
@@ -76,6 +78,13 @@ async fn order(client: &Client, order: &ServiceOrder) -> Result<String, Failure>
         let mut table = Table::plain();
         access.into_iter().for_each(|(name, value)| table.row(vec![name, value]));
         text += &section(&t!("order-access"), &table);
+    }
+    let mut open = Table::plain();
+    let selector = format!("spec.workload={}", order.name);
+    let incidents = client.selected(Kind::Incident, &selector, |one: &Incident| !one.resolved).await?;
+    incidents.iter().for_each(|one| open.row(vec![one.name.to_string(), happened(&one.reason)]));
+    if !incidents.is_empty() {
+        text += &section(&t!("offer-incidents"), &open);
     }
     let all =
         client.selected(Kind::Statement, &format!("spec.order={}", order.name), |_: &MonthlyStatement| true).await?;

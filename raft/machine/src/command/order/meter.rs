@@ -56,6 +56,7 @@ impl CommandContext<'_> {
             match &event.object {
                 Object::Order(held) => add(&held.value.name),
                 Object::Workload(held) => add(&held.value.name),
+                Object::Secret(held) => add(&held.value.workload),
                 Object::Placement(held) => add(&held.value.workload),
                 Object::Presence(held) => {
                     let clusters = self.state.clusters_of(&held.value.site);
@@ -163,8 +164,8 @@ impl CommandContext<'_> {
             copy.role == CopyRole::Active && copy.phase == CopyPhase::Ready && !is_gone
         };
         // Deleting the workload must not hide an outage.
-        let is_measured =
-            self.state.workload(workload).is_some() || before.is_some_and(|before| before.health != Health::Unmeasured);
+        let was_measured = |before: &Meter| before.version == order.version && before.health != Health::Unmeasured;
+        let is_measured = self.state.workload(workload).is_some() || before.is_some_and(was_measured);
         match (is_measured, self.state.copies_of(workload).iter().any(is_up)) {
             (false, _) => Health::Unmeasured,
             (true, true) => Health::Up,
@@ -176,7 +177,11 @@ impl CommandContext<'_> {
     fn planned_until(&self, before: &Meter) -> Millis {
         use Command as C;
         match self.author.statement.command {
-            C::ApplyWorkload { .. } | C::Relocate { .. } | C::Failback { .. } | C::StartDrill { .. }
+            C::ApplyWorkload { .. }
+            | C::ApplySecret { .. }
+            | C::Relocate { .. }
+            | C::Failback { .. }
+            | C::StartDrill { .. }
                 if before.health == Health::Up =>
             {
                 self.now + PLANNED_DOWNTIME
@@ -212,10 +217,10 @@ impl CommandContext<'_> {
             return Ok(Accepted::Unchanged { version: self.existing::<ServiceOrder>(&order.name)?.version });
         }
         line.corrects = corrects;
-        let at = running
-            .lines
-            .iter()
-            .rposition(|one| one.unit == *unit && one.corrects == corrects && one.plan == line.plan);
+        let at = running.lines.iter().rposition(|one| {
+            (&one.unit, one.corrects, &one.provider, &one.version, &one.plan)
+                == (unit, corrects, &line.provider, &line.version, &line.plan)
+        });
         match at.and_then(|at| running.lines.get_mut(at)) {
             Some(found) => found.measure.0 += quantity.millionths() - billed,
             None => {
@@ -227,7 +232,7 @@ impl CommandContext<'_> {
         Ok(self.changed())
     }
 
-    /// Returns the last line of a reported unit in a month, and the month's quantity with all corrections in millionths.
+    /// Returns the line that prices a reported unit in a month, and the month's quantity with all corrections in millionths.
     fn reported_so_far(
         &self,
         running: &MonthlyStatement,
@@ -242,10 +247,17 @@ impl CommandContext<'_> {
         let all: Vec<&MonthlyStatement> =
             earlier.into_iter().flatten().map(|(_, held)| &held.value).chain([running]).collect();
         let first = all.first().filter(|first| first.month == month).ok_or_else(missing)?;
-        let is_own =
-            |line: &&StatementLine| line.unit == *unit && line.corrects.is_none() && line.provider == running.provider;
-        let line = first.lines.iter().rfind(is_own).filter(|_| Unit::named(unit).is_none());
-        let line = line.ok_or_else(|| invalid("unit", phrase::unit_not_reported(unit)))?;
+        let reported = first.lines.iter().filter(|line| {
+            Unit::named(&line.unit).is_none() && line.corrects.is_none() && line.provider == running.provider
+        });
+        // A plan may have been changed and changed back, so its lines need not be the last ones.
+        let is_present =
+            |line: &&StatementLine| first.meter.as_ref().is_some_and(|meter| line.is_of(&first.provider, meter));
+        let line = reported.clone().filter(|line| line.unit == *unit).max_by_key(is_present).ok_or_else(|| {
+            let units: BTreeSet<&str> = reported.map(|line| line.unit.as_str()).collect();
+            let units = if units.is_empty() { "-".to_owned() } else { Vec::from_iter(units).join(", ") };
+            invalid("unit", phrase::unit_not_reported(unit, units))
+        })?;
         let lines =
             all.iter().flat_map(|one| one.lines.iter().filter(|line| line.corrects.unwrap_or(one.month) == month));
         let own = lines.filter(|line| line.unit == *unit && line.provider == running.provider);

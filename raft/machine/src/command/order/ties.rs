@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use verbund_model::catalogue::{OrderName, OrderState, Promises, ServiceOrder};
+use verbund_model::catalogue::{Offer, OrderName, OrderState, ServiceOrder};
 use verbund_model::phrase::{self};
-use verbund_model::resource::{Consent, Requirements, Workload};
-use verbund_model::{OrgName, Refusal, WorkloadName};
+use verbund_model::resource::{Consent, Workload};
+use verbund_model::{CatalogueName, OrgName, Refusal, WorkloadName};
 
 use crate::command_context::{CommandContext, conflict, invalid};
 use crate::state::State;
@@ -16,22 +16,35 @@ impl State {
         self.order(name).map(|held| &held.value).filter(|order| !order.state.is_final())
     }
 
-    /// Fails if a workload has the name of an order, but not its parties, or does not keep the promises of its entry.
+    /// Fails if a workload has the name of an order, but not its parties, or does not keep the promises to its customers.
     pub(crate) fn check_ordered(&self, workload: &Workload) -> Result<(), Refusal> {
-        let Some(order) = self.open_order(&workload.name) else { return Ok(()) };
+        let name = &workload.name;
+        self.check_shared(workload)?;
+        let Some(order) = self.open_order(name) else {
+            // Nobody has cleared the data of an order that ended while its provider was excluded.
+            let is_foreign =
+                self.order(name).and(self.last_owner(name)).is_some_and(|owner| *owner != workload.organisation);
+            return if is_foreign { Err(conflict(phrase::name_was_used(name))) } else { Ok(()) };
+        };
         if workload.organisation != order.provider || workload.customer.as_ref() != Some(&order.customer) {
-            return Err(conflict(phrase::workload_of_order(&order.name, &order.provider, &order.customer)));
+            return Err(conflict(phrase::workload_of_order(name, &order.provider, &order.customer)));
         }
         if matches!(order.state, OrderState::Waiting | OrderState::Retained) {
             return Err(super::not_possible(order));
         }
         // While a change is being made, the workload may have either version.
         let offers = order.versions().filter_map(|version| self.offer(&order.entry, version));
-        let broken: Option<Vec<_>> = offers.map(|offer| broken(&offer.promises, &workload.spec.requirements)).collect();
-        match broken.and_then(|mut all| all.pop()) {
-            Some(field) => Err(invalid(&format!("spec.requirements.{field}"), phrase::breaks_promise(&order.entry))),
-            None => Ok(()),
-        }
+        offers.map(|offer| check_promises(&order.entry, &offer, workload)).reduce(Result::or).unwrap_or(Ok(()))
+    }
+
+    /// Fails if a workload breaks a promise to one of the orders that share it.
+    fn check_shared(&self, workload: &Workload) -> Result<(), Refusal> {
+        let sharing = self.index.orders.sharing.of(&workload.name);
+        let orders = sharing.iter().filter_map(|name| self.open_order(name));
+        let own = orders.filter(|order| order.provider == workload.organisation);
+        let versions: BTreeSet<_> = own.map(|order| (&order.entry, &order.version)).collect();
+        let mut offers = versions.into_iter().filter_map(|(entry, version)| Some((entry, self.offer(entry, version)?)));
+        offers.try_for_each(|(entry, offer)| check_promises(entry, &offer, workload))
     }
 
     /// Returns the consent that a new workload gets from its order. That happens only while the order is being provided.
@@ -44,8 +57,9 @@ impl State {
     }
 }
 
-/// Returns the first requirement that does not keep a promise.
-fn broken(promises: &Promises, requirements: &Requirements) -> Option<&'static str> {
+/// Fails with the first requirement of a workload that does not keep a promise of an offer.
+pub(crate) fn check_promises(entry: &CatalogueName, offer: &Offer, workload: &Workload) -> Result<(), Refusal> {
+    let (promises, requirements) = (&offer.promises, &workload.spec.requirements);
     let kept = [
         ("zone", requirements.zone == promises.zone),
         ("schutzbedarf", requirements.schutzbedarf == promises.schutzbedarf),
@@ -54,7 +68,10 @@ fn broken(promises: &Promises, requirements: &Requirements) -> Option<&'static s
         ("networks", requirements.networks.is_superset(&promises.networks)),
         ("evidence", requirements.evidence.is_superset(&promises.evidence)),
     ];
-    kept.into_iter().find(|(_, kept)| !kept).map(|(field, _)| field)
+    match kept.into_iter().find(|(_, kept)| !kept) {
+        Some((field, _)) => Err(invalid(&format!("spec.requirements.{field}"), phrase::breaks_promise(entry))),
+        None => Ok(()),
+    }
 }
 
 impl CommandContext<'_> {
@@ -71,25 +88,49 @@ impl CommandContext<'_> {
                     self.entering(order, OrderState::Failed, None)
                 }
                 OrderState::Waiting => self.entering(order, OrderState::Withdrawn, None),
-                OrderState::Active if self.is_member(&order.customer) => ServiceOrder { wanted: None, ..order.clone() },
+                _ if order.serves(self.now) && self.is_member(&order.customer) => {
+                    ServiceOrder { wanted: None, ..order.clone() }
+                }
                 OrderState::Retained if has_provider => continue,
                 _ => self.ending(order),
             };
-            self.put_order(next);
+            self.put_order(ServiceOrder { provider_excluded: !has_provider, ..next });
         }
     }
 
-    /// Makes the new operator of a workload the provider of its order. The former provider knows the access data, so it
-    /// is dropped.
-    pub(crate) fn hand_order_over(&mut self, name: &WorkloadName, to: &OrgName) {
+    /// Deletes the workload of an order that its customer ends, if the provider is excluded and cannot do that. Returns
+    /// true if it did.
+    pub(super) fn stop_orphaned_workload(&mut self, name: &OrderName) -> Result<bool, Refusal> {
+        let is_orphaned = self.state.open_order(name).is_some_and(|order| order.provider_excluded);
+        if !is_orphaned || self.living(name).is_err() {
+            return Ok(false);
+        }
+        self.delete_workload(name)?;
+        // The order is closed already if no copy ran.
         if let Some(order) = self.state.open_order(name) {
-            self.put(ServiceOrder { provider: to.clone(), access: None, ..order.clone() });
+            self.put_order(self.ending(order));
+        }
+        Ok(true)
+    }
+
+    /// Makes the new operator of a workload the provider of its order, and of the orders that share it. The former provider
+    /// knows the access data, so it is dropped.
+    pub(crate) fn hand_orders_over(&mut self, workload: &WorkloadName, from: &OrgName, to: &OrgName) {
+        for name in self.state.index.orders.sharing.of(workload).update(workload.clone()) {
+            if let Some(order) = self.state.open_order(&name).filter(|order| order.provider == *from) {
+                self.put(ServiceOrder {
+                    provider: to.clone(),
+                    provider_excluded: false,
+                    access: None,
+                    ..order.clone()
+                });
+            }
         }
     }
 
     /// Closes the order of a deleted workload if its provider was excluded, because nobody else could do that.
     pub(crate) fn close_orphaned_order(&mut self, name: &WorkloadName) {
-        if let Some(order) = self.state.open_order(name).filter(|order| !self.is_member(&order.provider)) {
+        if let Some(order) = self.state.open_order(name).filter(|order| order.provider_excluded) {
             self.put_order(self.entering(order, OrderState::Closed, None));
         }
     }
