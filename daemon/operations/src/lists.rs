@@ -38,6 +38,17 @@ pub trait Lists {
         all.iter().find(|one| one.metadata.name == name).map(|one| from_resource(one).map(Rc::new)).transpose()
     }
 
+    /// Returns the result of `compute`, which reads only resources of these kinds and the present minute. A source may reuse
+    /// it for the same key until one of those changes.
+    async fn remembered<T: 'static>(
+        &self,
+        _key: String,
+        _kinds: &'static [Kind],
+        compute: impl Future<Output = Result<T, Failure>>,
+    ) -> Result<Rc<T>, Failure> {
+        compute.await.map(Rc::new)
+    }
+
     /// Returns all resources of a kind. Their specs may have only these fields.
     async fn parts(&self, kind: Kind, _fields: &[&str]) -> Result<Vec<Rc<Resource>>, Failure> {
         self.all(kind).await

@@ -9,9 +9,11 @@ use std::time::Duration;
 
 use serde::de::DeserializeOwned;
 use verbund_api::port::Consistency;
+use verbund_model::catalogue::{MonthlyStatement, ServiceOrder};
 use verbund_model::view::{Change, Kind, Resource};
 
-use crate::client::{Client, Watched};
+use crate::catalogue::Entry;
+use crate::client::{Client, Watched, now};
 use crate::failure::Failure;
 use crate::from_resource;
 use crate::lists::Lists;
@@ -21,23 +23,72 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 type Resources = BTreeMap<Kind, BTreeMap<String, CachedResource>>;
 
-/// A resource and its parsed form. It is parsed when it is first needed.
+/// A resource and its parsed form.
 struct CachedResource {
-    resource: Rc<Resource>,
+    stored: Stored,
     typed: OnceCell<Option<Rc<dyn Any>>>,
 }
 
+enum Stored {
+    Tree(Rc<Resource>),
+    /// JSON takes a fifth of the memory. It is for kinds that have many thousand resources, and whose readers use the type.
+    Text(Box<str>),
+}
+
 impl CachedResource {
+    fn new(resource: Resource) -> Self {
+        fn read<T: DeserializeOwned + 'static>(resource: &Resource) -> Option<Rc<dyn Any>> {
+            from_resource::<T>(resource).ok().map(|value| Rc::new(value) as Rc<dyn Any>)
+        }
+        let typed = match resource.kind {
+            Kind::CatalogueEntry => read::<Entry>(&resource),
+            Kind::Order => read::<ServiceOrder>(&resource),
+            Kind::Statement => read::<MonthlyStatement>(&resource),
+            _ => None,
+        };
+        match typed.and_then(|typed| Some((typed, serde_json::to_string(&resource).ok()?))) {
+            Some((typed, text)) => Self { stored: Stored::Text(text.as_str().into()), typed: Some(typed).into() },
+            None => Self { stored: Stored::Tree(Rc::new(resource)), typed: OnceCell::new() },
+        }
+    }
+
+    fn resource(&self) -> Option<Rc<Resource>> {
+        match &self.stored {
+            Stored::Tree(resource) => Some(Rc::clone(resource)),
+            Stored::Text(text) => serde_json::from_str(text).ok().map(Rc::new),
+        }
+    }
+
     /// Returns `None` if this program cannot parse the resource, for example because the federation runs a newer release.
     fn typed<T: DeserializeOwned + 'static>(&self) -> Option<Rc<T>> {
-        let read = || from_resource::<T>(&self.resource).ok().map(|value| Rc::new(value) as Rc<dyn Any>);
+        let read = || from_resource::<T>(&*self.resource()?).ok().map(|value| Rc::new(value) as Rc<dyn Any>);
         self.typed.get_or_init(read).clone()?.downcast().ok()
     }
 
     /// Parses the resource again if it could not be parsed, to return the reason.
     fn parsed<T: DeserializeOwned + 'static>(&self) -> Result<Rc<T>, Failure> {
-        self.typed().map_or_else(|| from_resource(&self.resource).map(Rc::new), Ok)
+        let again =
+            || from_resource(&*self.resource().ok_or_else(|| Failure::internal("a stored resource is not JSON"))?);
+        self.typed().map_or_else(|| again().map(Rc::new), Ok)
     }
+
+    /// Returns true if the resource contains a text, which must be in lower case.
+    fn mentions(&self, wanted: &str) -> bool {
+        let says = |text: &str| text.to_lowercase().contains(wanted);
+        match &self.stored {
+            Stored::Tree(one) => {
+                says(&one.metadata.name) || says(&one.spec.to_string()) || says(&one.status.to_string())
+            }
+            Stored::Text(text) => says(text),
+        }
+    }
+}
+
+/// A result that was computed from resources of these kinds.
+struct Derived {
+    kinds: &'static [Kind],
+    minute: u64,
+    value: Rc<dyn Any>,
 }
 
 /// All readers of a kind must ask for the same type.
@@ -46,6 +97,7 @@ pub struct Mirror {
     resources: RefCell<Resources>,
     /// The first state of a new watch, until it is complete.
     arriving: RefCell<Resources>,
+    derived: RefCell<BTreeMap<String, Derived>>,
 }
 
 impl Mirror {
@@ -55,6 +107,11 @@ impl Mirror {
     }
 
     pub fn see(&self, item: Watched) {
+        self.derived.borrow_mut().retain(|_, derived| match &item {
+            Watched::Resource(_) => true,
+            Watched::Live => false,
+            Watched::Change(event) => !derived.kinds.contains(&event.resource.kind),
+        });
         match item {
             Watched::Resource(resource) => put(&mut self.arriving.borrow_mut(), *resource),
             Watched::Live => drop(self.resources.replace(self.arriving.take())),
@@ -121,7 +178,7 @@ impl Mirror {
     }
 
     pub fn one(&self, kind: Kind, name: &str) -> Option<Rc<Resource>> {
-        self.resources.borrow().get(&kind)?.get(name).map(|kept| Rc::clone(&kept.resource))
+        self.resources.borrow().get(&kind)?.get(name)?.resource()
     }
 
     /// Returns a resource, parsed as `T`, the type of its kind.
@@ -136,10 +193,55 @@ impl Mirror {
         resources.get(&kind).into_iter().flat_map(BTreeMap::values).filter_map(CachedResource::typed).collect()
     }
 
-    /// Returns all resources of a kind.
+    /// Like [`Self::typed`], for the resources whose name begins with `prefix`.
+    pub fn typed_below<T: DeserializeOwned + 'static>(&self, kind: Kind, prefix: &str) -> Vec<Rc<T>> {
+        let resources = self.resources.borrow();
+        let from = resources.get(&kind).into_iter().flat_map(|all| all.range(prefix.to_owned()..));
+        from.take_while(|(name, _)| name.starts_with(prefix)).filter_map(|(_, kept)| kept.typed()).collect()
+    }
+
+    /// Returns the names of a kind that `fits` accepts.
+    pub fn names(&self, kind: Kind, fits: impl Fn(&str) -> bool) -> Vec<String> {
+        self.resources
+            .borrow()
+            .get(&kind)
+            .into_iter()
+            .flat_map(BTreeMap::keys)
+            .filter(|name| fits(name))
+            .cloned()
+            .collect()
+    }
+
+    /// Returns the names of the resources of a kind that contain a text, which must be in lower case.
+    pub fn mentioning(&self, kind: Kind, wanted: &str) -> Vec<String> {
+        let resources = self.resources.borrow();
+        let found =
+            resources.get(&kind).into_iter().flatten().filter(|(_, kept)| wanted.is_empty() || kept.mentions(wanted));
+        found.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Returns the result of `compute`, which reads only resources of these kinds and the present minute. It is reused for
+    /// the same key until one of those changes.
+    pub fn derived<T: 'static>(&self, key: String, kinds: &'static [Kind], compute: impl FnOnce() -> T) -> Rc<T> {
+        self.known(&key).unwrap_or_else(|| self.keep(key, kinds, compute))
+    }
+
+    fn known<T: 'static>(&self, key: &str) -> Option<Rc<T>> {
+        let (mut all, minute) = (self.derived.borrow_mut(), now() / 60_000);
+        all.retain(|_, derived| derived.minute == minute);
+        Rc::clone(&all.get(key)?.value).downcast().ok()
+    }
+
+    fn keep<T: 'static>(&self, key: String, kinds: &'static [Kind], compute: impl FnOnce() -> T) -> Rc<T> {
+        let (minute, value) = (now() / 60_000, Rc::new(compute()));
+        self.derived.borrow_mut().insert(key, Derived { kinds, minute, value: Rc::clone(&value) as Rc<dyn Any> });
+        value
+    }
+
+    /// Returns all resources of a kind. That is slow for orders, statements and catalogue entries.
     pub fn every(&self, kind: Kind) -> Vec<Rc<Resource>> {
         let resources = self.resources.borrow();
-        resources.get(&kind).into_iter().flat_map(BTreeMap::values).map(|kept| Rc::clone(&kept.resource)).collect()
+        resources.get(&kind).into_iter().flat_map(BTreeMap::values).filter_map(CachedResource::resource).collect()
     }
 
     /// Returns all resources of a kind that belong to a workload.
@@ -157,8 +259,7 @@ impl Mirror {
 
 fn put(resources: &mut Resources, resource: Resource) {
     let (kind, name) = (resource.kind, resource.metadata.name.clone());
-    let cached = CachedResource { resource: Rc::new(resource), typed: OnceCell::new() };
-    resources.entry(kind).or_default().insert(name, cached);
+    resources.entry(kind).or_default().insert(name, CachedResource::new(resource));
 }
 
 impl Lists for Mirror {
@@ -171,7 +272,60 @@ impl Lists for Mirror {
         resources.get(&kind).into_iter().flat_map(BTreeMap::values).map(CachedResource::parsed).collect()
     }
 
+    async fn remembered<T: 'static>(
+        &self,
+        key: String,
+        kinds: &'static [Kind],
+        compute: impl Future<Output = Result<T, Failure>>,
+    ) -> Result<Rc<T>, Failure> {
+        match self.known(&key) {
+            Some(known) => Ok(known),
+            // A mirror answers at once, so no change can arrive in between.
+            None => compute.await.map(|value| self.keep(key, kinds, || value)),
+        }
+    }
+
     async fn named<T: DeserializeOwned + 'static>(&self, kind: Kind, name: &str) -> Result<Option<Rc<T>>, Failure> {
         self.resources.borrow().get(&kind).and_then(|all| all.get(name)).map(CachedResource::parsed).transpose()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    fn entry(title: &str) -> Resource {
+        let metadata = json!({"name": "a", "resourceVersion": 1, "created": "", "changed": ""});
+        let spec = json!({"organisation": "o", "schemaVersion": 1, "document": {"title": title}});
+        from_value(json!({"apiVersion": "verbund.de/v1", "kind": "CatalogueEntry", "metadata": metadata, "spec": spec}))
+            .unwrap()
+    }
+
+    fn mirror() -> Mirror {
+        let mirror = Mirror::default();
+        mirror.see(Watched::Resource(Box::new(entry("Alt"))));
+        mirror.see(Watched::Live);
+        mirror
+    }
+
+    #[test]
+    fn resource_that_is_stored_as_text_reads_back_whole() {
+        let mirror = mirror();
+        assert!(matches!(mirror.resources.borrow()[&Kind::CatalogueEntry]["a"].stored, Stored::Text(_)));
+        assert_eq!(*mirror.one(Kind::CatalogueEntry, "a").unwrap(), entry("Alt"));
+        assert_eq!(mirror.mentioning(Kind::CatalogueEntry, "alt"), ["a"]);
+    }
+
+    #[test]
+    fn derived_value_follows_a_change_of_its_kind() {
+        let mirror = mirror();
+        let read = || mirror.typed::<Entry>(Kind::CatalogueEntry)[0].title.clone();
+        let title = || mirror.derived("title".to_owned(), &[Kind::CatalogueEntry], read);
+        assert_eq!(*title(), "Alt");
+        let event = from_value(json!({"index": 2, "part": 0, "change": "updated", "resource": entry("Neu")}));
+        mirror.see(Watched::Change(event.unwrap()));
+        assert_eq!(*title(), "Neu");
     }
 }

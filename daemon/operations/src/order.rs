@@ -18,7 +18,7 @@ use verbund_identity::Precondition;
 use verbund_model::catalogue::{OfferVersion, OrderName, OrderState, OrderStep, SealedPart, ServiceOrder};
 use verbund_model::resource::{Incident, Millis, OrganisationKey};
 use verbund_model::view::{Kind, Resource};
-use verbund_model::{Accepted, Command, PlanName};
+use verbund_model::{Accepted, Command, OrgName, PlanName};
 use verbund_texts::{listed, utc};
 
 use crate::client::{Change, Client, now};
@@ -204,17 +204,8 @@ pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
     if !lists.all_typed::<OrganisationKey>(Kind::OrganisationKey).await?.iter().any(|key| key.organisation == own) {
         return Ok(Vec::new());
     }
-    let (now, mut all) = (now(), BTreeMap::<Due, Vec<_>>::new());
-    let selector = format!("status.provider={own},status.state!=closed");
-    let incidents = lists.all_typed::<Incident>(Kind::Incident).await?;
-    let troubled: BTreeSet<&OrderName> =
-        incidents.iter().filter(|one| !one.resolved).map(|one| &one.workload).collect();
-    for order in lists.selected(Kind::Order, &selector, |order: &ServiceOrder| order.provider == own).await? {
-        for due in Due::of(&order, now).into_iter().chain(troubled.contains(&order.name).then_some(Due::Incident)) {
-            all.entry(due).or_default().push(Rc::clone(&order));
-        }
-    }
-    let waits = all.into_iter().filter_map(|(due, orders)| {
+    let all = lists.remembered(format!("work of {own}"), &[Kind::Order, Kind::Incident], work_of(lists, &own)).await?;
+    let waits = all.iter().filter_map(|(&due, orders)| {
         let oldest = orders.iter().min_by_key(|order| order.since)?;
         let names = listed(orders.iter().take(NAMED).map(|order| &order.name))
             + if orders.len() > NAMED { ", …" } else { "" };
@@ -225,4 +216,19 @@ pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
         ))
     });
     Ok(waits.collect())
+}
+
+/// Returns the orders for which a provider has work, by its kind.
+async fn work_of(lists: &impl Lists, own: &OrgName) -> Result<BTreeMap<Due, Vec<Rc<ServiceOrder>>>, Failure> {
+    let (now, mut all) = (now(), BTreeMap::<Due, Vec<_>>::new());
+    let incidents = lists.all_typed::<Incident>(Kind::Incident).await?;
+    let troubled: BTreeSet<&OrderName> =
+        incidents.iter().filter(|one| !one.resolved).map(|one| &one.workload).collect();
+    let selector = format!("status.provider={own},status.state!=closed");
+    for order in lists.selected(Kind::Order, &selector, |order: &ServiceOrder| order.provider == *own).await? {
+        for due in Due::of(&order, now).into_iter().chain(troubled.contains(&order.name).then_some(Due::Incident)) {
+            all.entry(due).or_default().push(Rc::clone(&order));
+        }
+    }
+    Ok(all)
 }

@@ -84,8 +84,7 @@ impl Subscription {
 
     /// Notes that a resource has changed. With `None`, any may have.
     pub fn note(&self, portal: &Portal, change: Option<Subject>) {
-        let every =
-            |kind: &Kind| portal.mirror.every(*kind).into_iter().map(|one| (one.kind, one.metadata.name.clone()));
+        let every = |kind: &Kind| std::iter::repeat(*kind).zip(portal.mirror.names(*kind, |_| true));
         let subjects: Vec<Subject> = match change {
             Some(one) => self.kinds.contains(&one.0).then_some(one).into_iter().collect(),
             None => self.kinds.iter().flat_map(every).chain(self.delivered_subjects(portal)).collect(),

@@ -40,11 +40,31 @@ fn former_members(ui: &WebUi) -> BTreeSet<OrgName> {
     all.iter().filter(|one| !one.standing.is_member()).map(|one| one.name.clone()).collect()
 }
 
-/// Lists the entries that match the search. Drafts come last.
+/// The entries that members offer, by title and with drafts last.
+struct Shelf {
+    entries: Vec<Rc<Entry>>,
+    /// The values that they have for each filter.
+    values: [BTreeSet<String>; FILTERS.len()],
+}
+
+impl Shelf {
+    fn of(ui: &WebUi) -> Self {
+        let (mut entries, hidden) = (ui.live.typed::<Entry>(Kind::CatalogueEntry), former_members(ui));
+        entries.retain(|entry| !hidden.contains(&entry.provider));
+        entries.sort_by_cached_key(|entry| (entry.offer.is_none(), entry.title.to_lowercase()));
+        let values = FILTERS.map(|(_, _, value)| {
+            let mut values = BTreeSet::new();
+            values.extend(entries.iter().map(|entry| value(entry)).filter(|value| !value.is_empty()));
+            values.into_iter().map(str::to_owned).collect()
+        });
+        Self { entries, values }
+    }
+}
+
+/// Lists the entries that match the search.
 pub fn list(ui: &WebUi, input: &Input) -> Page {
-    let (mut all, hidden) = (ui.live.typed::<Entry>(Kind::CatalogueEntry), former_members(ui));
-    all.retain(|entry| !hidden.contains(&entry.provider));
-    let form = form(&all, input);
+    let shelf = ui.live.derived("catalogue".to_owned(), &[Kind::CatalogueEntry, Kind::Organisation], || Shelf::of(ui));
+    let (mut all, form) = (Vec::from_iter(&shelf.entries), form(&shelf, input));
     let words: Vec<String> = input.get("q").to_lowercase().split_whitespace().map(str::to_owned).collect();
     let filters: Vec<_> = FILTERS
         .iter()
@@ -55,9 +75,8 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
         words.iter().all(|word| entry.words.contains(word))
             && filters.iter().all(|(wanted, value)| value(entry) == *wanted)
     });
-    all.sort_by_cached_key(|entry| (entry.offer.is_none(), entry.title.to_lowercase()));
     let (count, from) = (all.len(), search::first_row(input));
-    let row = |entry: &Rc<Entry>| {
+    let row = |entry: &&Rc<Entry>| {
         let state =
             entry.offer.as_ref().map_or_else(|| t!("page-draft"), |offer| offers::life_cycle(offer.life_cycle(now())));
         vec![
@@ -90,14 +109,12 @@ fn shortened(text: &str) -> String {
 }
 
 /// Returns the search form. It has a filter for each property in which the entries differ.
-fn form(all: &[Rc<Entry>], input: &Input) -> Block {
+fn form(shelf: &Shelf, input: &Input) -> Block {
     let (label, value) = (t!("page-words"), input.get("q").to_owned());
     let mut fields = vec![Field::Line { name: "q", label, hint: String::new(), value, required: false }];
-    for (name, label, value) in FILTERS {
-        let mut values = BTreeSet::new();
-        values.extend(all.iter().map(|entry| value(entry)).filter(|value| !value.is_empty()));
+    for ((name, label, _), values) in FILTERS.into_iter().zip(&shelf.values) {
         if values.len() > 1 || !input.get(name).is_empty() {
-            let each = values.into_iter().map(|value| (value.to_owned(), terms::name_or_word(name, value)));
+            let each = values.iter().map(|value| (value.clone(), terms::name_or_word(name, value)));
             let options = std::iter::once((String::new(), t!("page-all"))).chain(each).collect();
             fields.push(Field::Choice { name, label: label(), options, value: input.get(name).to_owned() });
         }

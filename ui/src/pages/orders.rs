@@ -28,16 +28,20 @@ use crate::server::input::Input;
 pub fn list(ui: &WebUi, input: &Input) -> Page {
     let (me, now, wanted, state) = (Me::of(ui), now(), input.get("q").to_lowercase(), input.get("state"));
     let (own, scope) = orders::scope(&me, input);
-    let mut all = ui.live.typed::<ServiceOrder>(Kind::Order);
-    all.retain(|order| {
-        let names = [order.name.as_str(), order.entry.as_str(), order.customer.as_str(), order.provider.as_str()];
-        own.is_none_or(|own| [&order.customer, &order.provider].contains(&own))
-            && (state.is_empty() || order.state.as_str() == state)
-            && names.iter().any(|name| name.contains(&wanted))
+    let sorted = ui.live.derived(format!("orders of {own:?}"), &[Kind::Order], || {
+        let mut all = ui.live.typed::<ServiceOrder>(Kind::Order);
+        all.retain(|order| own.is_none_or(|own| [&order.customer, &order.provider].contains(&own)));
+        all.sort_by_cached_key(|order| (Due::of(order, now).is_none(), order.state.is_final(), Reverse(order.since)));
+        all
     });
-    all.sort_by_cached_key(|order| (Due::of(order, now).is_none(), order.state.is_final(), Reverse(order.since)));
+    let mut all = Vec::from_iter(sorted.iter());
+    all.retain(|order| {
+        let names = || [order.name.as_str(), order.entry.as_str(), order.customer.as_str(), order.provider.as_str()];
+        (state.is_empty() || order.state.as_str() == state)
+            && (wanted.is_empty() || names().iter().any(|name| name.contains(&wanted)))
+    });
     let (count, from) = (all.len(), search::first_row(input));
-    let row = |order: &Rc<ServiceOrder>| {
+    let row = |order: &&Rc<ServiceOrder>| {
         vec![
             Cell::link(order.name.as_str(), path("/orders", order.name.as_str())),
             Cell::link(order.entry.as_str(), path("/catalogue", order.entry.as_str())),
@@ -174,8 +178,7 @@ fn sealed(order: &ServiceOrder, keys: &OrderKeys) -> Vec<Section> {
 }
 
 fn costs(ui: &WebUi, order: &ServiceOrder) -> Option<Section> {
-    let mut all = ui.live.typed::<MonthlyStatement>(Kind::Statement);
-    all.retain(|one| one.order == order.name);
+    let all = ui.live.typed_below::<MonthlyStatement>(Kind::Statement, &format!("{}.", order.name));
     let last = verbund_operations::order::statement::at(all.last()?, now());
     let mut blocks = vec![facts(view::sums(&last)), Block::Table(listing(t!("page-order-costs"), view::lines(&last)))];
     blocks.push(Block::Links(all.iter().rev().map(|one| statements::link(one, one.month.to_string())).collect()));

@@ -1,5 +1,7 @@
 //! The audit log: who did what, why, and with what result, as confirmed by a majority of sites.
 
+use std::ops::Range;
+
 use verbund_client::failure::Failure;
 use verbund_operations::audit::listing::{self, Author, Listing, RecordFilter, Recorded};
 use verbund_texts::{local, t};
@@ -12,7 +14,7 @@ use crate::server::input::Input;
 /// The names of the search fields.
 const WORDS: [&str; 5] = ["from", "to", "author", "member", "act"];
 
-async fn find(ui: &WebUi, input: &Input) -> Result<Listing, Failure> {
+async fn find(ui: &WebUi, input: &Input, newest: Option<Range<usize>>) -> Result<Listing, Failure> {
     let said = |name: &str| Some(input.get(name).to_owned()).filter(|text| !text.is_empty());
     let place = |name: &str| said(name).map(|text| text.parse().map_err(Failure::usage)).transpose();
     let filter = RecordFilter {
@@ -22,28 +24,30 @@ async fn find(ui: &WebUi, input: &Input) -> Result<Listing, Failure> {
         member: said("member"),
         act: said("act"),
         machines: input.has("machines"),
+        newest,
     };
     listing::read(&ui.client, &ui.record, &filter, verbund_texts::lang()).await
 }
 
 /// Returns all matching entries as a table for spreadsheets.
 pub async fn sheet(ui: &WebUi, input: &Input) -> Result<Vec<u8>, Failure> {
-    Ok(verbund_view::sheet::sheet(&find(ui, input).await?.items)?)
+    Ok(verbund_view::sheet::sheet(&find(ui, input, None).await?.items)?)
 }
 
 pub async fn page(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
-    let listing = find(ui, input).await?;
+    let from = search::skipped(input).unwrap_or(0);
+    let listing = find(ui, input, Some(from..from.saturating_add(search::ROWS))).await?;
     let row = |entry: &Recorded| {
         let outcome = entry.came_of_it().unwrap_or_else(|| "-".to_owned());
         let outcome = if entry.refused().is_some() { Cell::marked(Tone::Bad, outcome) } else { outcome.into() };
         let author = entry.author.as_ref().map_or_else(|| "-".to_owned(), Author::shown);
         vec![local(entry.at).into(), author.into(), entry.told.clone().into(), outcome]
     };
-    let (count, from) = (listing.items.len(), search::skipped(input).unwrap_or(0));
+    let count = listing.count;
     let table = Table {
         caption: t!("page-record"),
         head: vec![t!("column-time"), t!("column-author"), t!("column-what"), t!("column-outcome")],
-        rows: listing.items.iter().rev().skip(from).take(search::ROWS).map(row).collect(),
+        rows: listing.items.iter().rev().map(row).collect(),
         empty: t!("audit-nothing"),
     };
     let line = |name: &'static str, label: String| Field::Line {

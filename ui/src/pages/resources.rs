@@ -39,8 +39,7 @@ pub fn name(kind: Kind) -> String {
 pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
     let kind: Kind = kind.parse().ok()?;
     let (wanted, from) = (input.get("q").to_lowercase(), search::first_row(input));
-    let mut all = ui.live.every(kind);
-    all.retain(|one| wanted.is_empty() || mentions(one, &wanted));
+    let all = ui.live.mentioning(kind, &wanted);
     let count = all.len();
     let silences = sites::silences(ui);
     let noted = |one: Rc<Resource>| {
@@ -48,7 +47,8 @@ pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
         silences.note(&mut one, |name| ui.live.one(Kind::Placement, name));
         one
     };
-    let shown: Vec<Resource> = all.into_iter().skip(from).take(search::ROWS).map(noted).collect();
+    let shown: Vec<Resource> =
+        all.iter().skip(from).take(search::ROWS).filter_map(|name| ui.live.one(kind, name)).map(noted).collect();
     let to = path("/resources", kind.plural());
     let mut table = listing(name(kind), kinds::of_resources(&shown));
     for row in &mut table.rows {
@@ -71,12 +71,6 @@ pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
 fn shortened(name: &str) -> String {
     let is_hash = name.len() == 64 && name.chars().all(|c| c.is_ascii_hexdigit());
     if is_hash { format!("{}…", &name[..12]) } else { name.to_owned() }
-}
-
-/// Returns true if the name or a field of a resource contains the text. Sealed values cannot be searched.
-fn mentions(resource: &Resource, wanted: &str) -> bool {
-    let says = |value: &serde_json::Value| value.to_string().to_lowercase().contains(wanted);
-    resource.metadata.name.to_lowercase().contains(wanted) || says(&resource.spec) || says(&resource.status)
 }
 
 pub fn one(ui: &WebUi, kind: &str, named: &str) -> Result<Option<Page>, Failure> {

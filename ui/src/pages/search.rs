@@ -34,12 +34,14 @@ pub fn page(ui: &WebUi, input: &Input) -> Page {
     }
     let others = Kind::ALL.iter().filter(|kind| !REPEATED.contains(kind) && PAGES.iter().all(|(own, _)| own != *kind));
     let kinds = PAGES.into_iter().map(|(kind, _)| kind).chain(others.copied());
-    let mut found: Vec<_> = kinds.flat_map(|kind| ui.live.every(kind)).collect();
-    found.retain(|one| one.metadata.name.to_lowercase().contains(&wanted));
-    let rows = found.iter().skip(from).take(search::ROWS).map(|one| {
-        let name = one.metadata.name.as_str();
-        vec![Cell::link(name, address(one.kind, name)), resources::name(one.kind).into()]
-    });
+    let fits =
+        |name: &str| name.as_bytes().windows(wanted.len()).any(|part| part.eq_ignore_ascii_case(wanted.as_bytes()));
+    let found: Vec<_> = kinds.flat_map(|kind| std::iter::repeat(kind).zip(ui.live.names(kind, fits))).collect();
+    let rows = found
+        .iter()
+        .skip(from)
+        .take(search::ROWS)
+        .map(|(kind, name)| vec![Cell::link(name.as_str(), address(*kind, name)), resources::name(*kind).into()]);
     let (caption, head) = (t!("page-count", count = found.len()), vec![t!("column-name"), t!("column-kind")]);
     let table = Table { caption: caption.clone(), head, rows: rows.collect(), empty: t!("page-nothing-found") };
     let blocks = [Block::Table(table)].into_iter().chain(search::further("/search", input, from, found.len()));

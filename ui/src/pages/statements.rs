@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
+use verbund_model::OrgName;
 use verbund_model::catalogue::{Decimal, MonthlyStatement};
 use verbund_model::local::Month;
 use verbund_model::view::Kind;
@@ -23,21 +24,42 @@ pub fn link(statement: &MonthlyStatement, text: String) -> Cell {
     Cell::link(text, path("/statements", &format!("{}.{}", statement.order, statement.month)))
 }
 
-/// Returns the chosen month with its statements, and all months that have any.
-fn chosen(ui: &WebUi, me: &Me, input: &Input) -> (Month, Vec<Rc<MonthlyStatement>>, BTreeSet<Month>) {
-    let (own, _) = orders::scope(me, input);
-    let mut all = ui.live.typed::<MonthlyStatement>(Kind::Statement);
-    all.retain(|one| own.is_none_or(|own| [&one.customer, &one.provider].contains(&own)));
-    let month = input.get("month").parse().unwrap_or_else(|_| Month::of(now()));
-    let mut months = BTreeSet::from([month]);
-    months.extend(all.iter().map(|one| one.month));
-    all.retain(|one| one.month == month);
-    (month, all, months)
+/// The statements of one month.
+struct Chosen {
+    month: Month,
+    all: Vec<Rc<MonthlyStatement>>,
+    /// All months that have statements.
+    months: BTreeSet<Month>,
+    /// The totals of the user's organisation as a customer and as a provider, if it has any.
+    sums: [Option<Decimal>; 2],
+}
+
+impl Chosen {
+    fn of(ui: &WebUi, own: Option<&OrgName>, input: &Input) -> Rc<Self> {
+        let month = input.get("month").parse().unwrap_or_else(|_| Month::of(now()));
+        ui.live.derived(format!("statements of {own:?} in {month}"), &[Kind::Statement], || {
+            let (mut all, now) = (ui.live.typed::<MonthlyStatement>(Kind::Statement), now());
+            all.retain(|one| own.is_none_or(|own| [&one.customer, &one.provider].contains(&own)));
+            let mut months = BTreeSet::from([month]);
+            months.extend(all.iter().map(|one| one.month));
+            all.retain(|one| one.month == month);
+            let sum = |party: fn(&MonthlyStatement) -> &OrgName| {
+                let mut totals = all
+                    .iter()
+                    .filter(|one| Some(party(one)) == own)
+                    .map(|one| statement::at(one, now).total)
+                    .peekable();
+                totals.peek().is_some().then(|| totals.sum())
+            };
+            Self { month, months, sums: [sum(|one| &one.customer), sum(|one| &one.provider)], all }
+        })
+    }
 }
 
 pub fn list(ui: &WebUi, input: &Input) -> Page {
     let (me, now) = (Me::of(ui), now());
-    let ((month, all, months), (own, scope)) = (chosen(ui, &me, input), orders::scope(&me, input));
+    let (own, scope) = orders::scope(&me, input);
+    let Chosen { month, all, months, sums } = &*Chosen::of(ui, own, input);
     let from = search::first_row(input);
     let row = |stored: &Rc<MonthlyStatement>| {
         let one = statement::at(stored, now);
@@ -63,14 +85,9 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
     let mut blocks = vec![Block::Table(table)];
     blocks.extend(search::further("/statements", input, from, all.len()));
     if !all.is_empty() {
-        let sum = |label: String, party: fn(&MonthlyStatement) -> &verbund_model::OrgName| {
-            let mut totals =
-                all.iter().filter(|one| Some(party(one)) == own).map(|one| statement::at(one, now).total).peekable();
-            totals.peek().is_some().then(|| (label, numbers::euros(totals.sum::<Decimal>()).into()))
-        };
-        let sums =
-            [sum(t!("page-sum-customer"), |one| &one.customer), sum(t!("page-sum-provider"), |one| &one.provider)];
-        blocks.splice(..0, own.map(|_| Block::Facts(sums.into_iter().flatten().collect())));
+        let sums = [t!("page-sum-customer"), t!("page-sum-provider")].into_iter().zip(sums);
+        let sums = sums.filter_map(|(label, sum)| Some((label, numbers::euros((*sum)?).into())));
+        blocks.splice(..0, own.map(|_| Block::Facts(sums.collect())));
         let fields = vec![Field::Hidden("month", month.to_string()), Field::Hidden("of", input.get("of").to_owned())];
         blocks.push(Block::Form(Form {
             action: "/statements".to_owned(),
@@ -108,7 +125,8 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
 
 /// Returns the chosen statements in the format FOCUS.
 pub async fn file(ui: &WebUi, form: &Input) -> Result<Done, Failure> {
-    let ((month, all, _), now) = (chosen(ui, &Me::of(ui), form), now());
+    let (me, now) = (Me::of(ui), now());
+    let Chosen { month, all, .. } = &*Chosen::of(ui, orders::scope(&me, form).0, form);
     let all: Vec<MonthlyStatement> = all.iter().map(|one| statement::at(one, now).into_owned()).collect();
     Ok(Done::File { name: format!("verbund-focus-{month}.csv"), content: focus::csv(&ui.live, &all).await? })
 }

@@ -281,6 +281,15 @@ impl Lists for Live {
         self.resources.named(kind, name).await
     }
 
+    async fn remembered<T: 'static>(
+        &self,
+        key: String,
+        kinds: &'static [Kind],
+        compute: impl Future<Output = Result<T, Failure>>,
+    ) -> Result<Rc<T>, Failure> {
+        self.resources.remembered(key, kinds, compute).await
+    }
+
     async fn own_organisation(&self) -> Option<OrgName> {
         organisation_of(&*self.one(Kind::Key, &self.me?.to_string())?)
     }

@@ -45,7 +45,7 @@ impl Rejections {
     /// Reads the reasons of recent rejections. Never returns.
     pub async fn follow(&self, ui: &WebUi) {
         let act = Some("exception".to_owned());
-        let filter = RecordFilter { from: None, to: None, author: None, member: None, act, machines: false };
+        let filter = RecordFilter { act, ..RecordFilter::default() };
         loop {
             tokio::time::sleep(INTERVAL).await;
             let mut unknown = ui.live.typed::<Exception>(Kind::Exception);

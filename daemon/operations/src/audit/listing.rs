@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::Read;
+use std::ops::Range;
 
 use serde::Serialize;
 use verbund_api::ProblemKind;
@@ -43,6 +44,8 @@ pub struct RecordFilter {
     pub act: Option<String>,
     /// Also includes what daemons and agents write regularly. If `author` names a machine, its entries are always included.
     pub machines: bool,
+    /// Only these positions among the selected entries, counted from the newest.
+    pub newest: Option<Range<usize>>,
 }
 
 /// A verified part of the audit log.
@@ -59,6 +62,8 @@ pub struct Listing {
     pub anchored: Anchored,
     /// The entries, oldest first.
     pub items: Vec<Recorded>,
+    /// Number of selected entries, also outside [`RecordFilter::newest`].
+    pub count: usize,
     /// Number of entries left out only because machines wrote them.
     pub machines_left_out: usize,
 }
@@ -164,18 +169,21 @@ impl Listed {
     }
 
     pub(super) fn listing(&self, filter: &RecordFilter, lang: Lang) -> Listing {
-        let mut machines_left_out = 0;
-        let mut items = Vec::new();
-        for (entry, told) in self.entries.iter().filter(|(entry, _)| filter.fits(entry)) {
+        let (mut items, mut count, mut machines_left_out) = (Vec::new(), 0, 0);
+        for (entry, told) in self.entries.iter().rev().filter(|(entry, _)| filter.fits(entry)) {
             if entry.routine && !filter.machines && !filter.names_machine_of(entry) {
                 machines_left_out += 1;
                 continue;
             }
-            let told = if lang == Lang::De { &told.de } else { &told.en };
-            items.push(Recorded { told: told.clone(), ..entry.clone() });
+            if filter.newest.as_ref().is_none_or(|newest| newest.contains(&count)) {
+                let told = if lang == Lang::De { &told.de } else { &told.en };
+                items.push(Recorded { told: told.clone(), ..entry.clone() });
+            }
+            count += 1;
         }
+        items.reverse();
         let Report { federation, name, head, signed_by, anchored, .. } = self.report.clone();
-        Listing { federation, name, head, signed_by, anchored, items, machines_left_out }
+        Listing { federation, name, head, signed_by, anchored, items, count, machines_left_out }
     }
 }
 

@@ -99,7 +99,7 @@ pub struct Known {
     sites: Vec<Rc<Site>>,
     evidence: Vec<ValidEvidence>,
     versions: Vec<Rc<CatalogueVersion>>,
-    usage: BTreeMap<CatalogueName, Usage>,
+    usage: Rc<BTreeMap<CatalogueName, Usage>>,
 }
 
 impl Known {
@@ -114,24 +114,9 @@ impl Known {
             Some((cluster.name.clone(), sites.iter().find(|site| site.name == cluster.site)?.clone()))
         };
         let places: BTreeMap<ClusterName, Rc<Site>> = clusters.iter().filter_map(site_of).collect();
-        let placements = lists.all_typed::<Placement>(Kind::Placement).await?;
-        let placements: BTreeMap<&WorkloadName, &Placement> =
-            placements.iter().map(|one| (&one.workload, &**one)).collect();
-
-        let mut usage = BTreeMap::<CatalogueName, Usage>::new();
-        for order in lists.selected(Kind::Order, &selector, |order: &ServiceOrder| fits(&order.entry)).await? {
-            let usage = usage.entry(order.entry.clone()).or_default();
-            usage.drill = usage.drill.max(order.drill.map(|drill| drill.at));
-            let placement = placements.get(order.shared_workload.as_ref().unwrap_or(&order.name));
-            let copies = placement.filter(|_| !order.state.is_final()).into_iter().flat_map(|one| &one.copies);
-            usage.operators.extend(copies.filter_map(|copy| Some(places.get(&copy.cluster)?.organisation.clone())));
-        }
-        let now = now();
-        for stored in lists.selected(Kind::Statement, &selector, |one: &MonthlyStatement| fits(&one.entry)).await? {
-            let (usage, one) = (usage.entry(stored.entry.clone()).or_default(), statement::at(&stored, now));
-            usage.measured = usage.measured.saturating_add(one.measured_millis);
-            usage.downtime = usage.downtime.saturating_add(one.downtime_millis);
-        }
+        const SOURCES: &[Kind] = &[Kind::Order, Kind::Statement, Kind::Placement, Kind::Cluster, Kind::Site];
+        let usage =
+            lists.remembered(format!("usage {selector}"), SOURCES, usage(lists, &selector, fits, &places)).await?;
         Ok(Self {
             organisations: lists.all_typed(Kind::Organisation).await?,
             contacts: lists.all_typed(Kind::Contact).await?,
@@ -177,6 +162,34 @@ impl Known {
             last_drill: usage.and_then(|usage| usage.drill).map(utc),
         }
     }
+}
+
+/// Adds up the orders and statements of the entries that `fits` accepts.
+async fn usage(
+    lists: &impl Lists,
+    selector: &str,
+    fits: impl Fn(&CatalogueName) -> bool,
+    places: &BTreeMap<ClusterName, Rc<Site>>,
+) -> Result<BTreeMap<CatalogueName, Usage>, Failure> {
+    let placements = lists.all_typed::<Placement>(Kind::Placement).await?;
+    let placements: BTreeMap<&WorkloadName, &Placement> =
+        placements.iter().map(|one| (&one.workload, &**one)).collect();
+
+    let mut usage = BTreeMap::<CatalogueName, Usage>::new();
+    for order in lists.selected(Kind::Order, selector, |order: &ServiceOrder| fits(&order.entry)).await? {
+        let usage = usage.entry(order.entry.clone()).or_default();
+        usage.drill = usage.drill.max(order.drill.map(|drill| drill.at));
+        let placement = placements.get(order.shared_workload.as_ref().unwrap_or(&order.name));
+        let copies = placement.filter(|_| !order.state.is_final()).into_iter().flat_map(|one| &one.copies);
+        usage.operators.extend(copies.filter_map(|copy| Some(places.get(&copy.cluster)?.organisation.clone())));
+    }
+    let now = now();
+    for stored in lists.selected(Kind::Statement, selector, |one: &MonthlyStatement| fits(&one.entry)).await? {
+        let (usage, one) = (usage.entry(stored.entry.clone()).or_default(), statement::at(&stored, now));
+        usage.measured = usage.measured.saturating_add(one.measured_millis);
+        usage.downtime = usage.downtime.saturating_add(one.downtime_millis);
+    }
+    Ok(usage)
 }
 
 /// Returns the evidence that has not expired, and that no coordinator has rejected.

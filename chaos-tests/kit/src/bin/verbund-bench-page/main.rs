@@ -106,6 +106,7 @@ async fn ask(options: &Options, federation: &Federation, ui: &Ui, known: &str) -
         "/exclusion",
         "/resources",
         "/resources/workloads",
+        "/resources/orders",
         "/resources/placements?q=w-0500",
         "/record",
     ];
@@ -115,7 +116,17 @@ async fn ask(options: &Options, federation: &Federation, ui: &Ui, known: &str) -
     for asset in ["/", "/style.css", "/page.js", "/icon.svg"] {
         first_visit += ui.raw(&format!("GET {asset}"), known).await?.len();
     }
+    let mut memory = Vec::new();
+    let mut measure_memory = |name: &str| {
+        let resident = verbund_kit::usage_of(ui.pid())?.resident as f64 / f64::from(1 << 20);
+        memory.push(Row::new(name, &case, "MiB", (Some(resident), None), None));
+        anyhow::Ok(format!("{name}: {resident:.0} MiB\n"))
+    };
+    let mut said = String::new();
     for page in pages {
+        if page == "/record" {
+            said += &measure_memory("resident memory of verbund ui")?;
+        }
         let mut took = Vec::new();
         for _ in 0..options.times {
             let began = Instant::now();
@@ -133,8 +144,7 @@ async fn ask(options: &Options, federation: &Federation, ui: &Ui, known: &str) -
     println!("{}", render(&format!("{case}, in milliseconds"), &["page", "first", "median", "p95", "< 50"], &lines));
     println!("first visit: {size:.0} kB, {}", row.verdict().1);
     rows.push(row);
-    let memory = verbund_kit::usage_of(ui.pid())?.resident as f64 / f64::from(1 << 20);
-    println!("resident memory of verbund ui: {memory:.0} MiB");
-    rows.push(Row::new("resident memory", &case, "MiB", (Some(memory), None), None));
+    print!("{said}{}", measure_memory("resident memory with the audit log")?);
+    rows.extend(memory);
     Ok(rows)
 }

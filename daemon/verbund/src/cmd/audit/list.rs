@@ -28,6 +28,7 @@ pub async fn run(app: &App, args: &AuditList) -> Result<Exit, Failure> {
         act: args.act.clone(),
         // Programs get everything.
         machines: args.machines || matches!(app.output.format(), Format::Json | Format::Yaml),
+        newest: None,
     };
     let sheet = args.csv.as_deref().filter(|out| *out != Path::new("-"));
     sheet.map_or(Ok(()), super::not_there)?;
