@@ -31,7 +31,7 @@ struct CachedResource {
 
 enum Stored {
     Tree(Rc<Resource>),
-    /// JSON takes a fifth of the memory. It is for kinds that have many thousand resources, and whose readers use the type.
+    /// JSON takes much less memory than a tree. It is for kinds that have many thousand resources, and whose readers use the type.
     Text(Box<str>),
 }
 
