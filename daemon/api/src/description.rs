@@ -1,7 +1,7 @@
 //! Generates the description of this API (OpenAPI 3.1) from the types of its requests and answers.
 //!
 //! Names, meanings and optional fields are documented at the types only. Beside each handler, a function describes what
-//! the route accepts and returns. [`plain`] simplifies the schemas so that common code generators produce working clients.
+//! the route accepts and returns. `plain` simplifies the schemas so that common code generators produce working clients.
 
 mod components;
 mod operation;
