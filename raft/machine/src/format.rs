@@ -21,11 +21,11 @@ use crate::state::State;
 /// | 3 | coordinators sign directives in the log; approvals of proposals can be withdrawn; workloads of excluded organisations are handed over; organisations change name, contact and roles; coordinators' keys are declared lost |
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
-/// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the owner of a deleted workload stays known |
+/// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
 pub const FORMAT: u32 = 6;
 /// From this format on, catalogue entries can be offers that customers order.
 pub const ORDERS: u32 = 6;
-/// From this format on, the state keeps the owner of a deleted workload.
+/// From this format on, the state keeps the owner of a deleted workload. No other organisation can use its name.
 pub(crate) const LAST_OWNERS: u32 = 6;
 /// From this format on, one approval switches on any later format, including all between.
 pub(crate) const FORMATS_CAN_BE_SKIPPED: u32 = 6;

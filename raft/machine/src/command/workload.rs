@@ -136,6 +136,10 @@ impl State {
                 return Err(conflict(phrase::workload_of_another(&workload.name, owner)));
             }
             Some(_) => self.check_guard_change(self.living(&workload.name)?, workload)?,
+            // Volumes outlive a workload, and the next workload of that name could mount them.
+            None if self.last_owner(&workload.name).is_some_and(|owner| *owner != workload.organisation) => {
+                return Err(conflict(phrase::name_was_used(&workload.name)));
+            }
             None => {
                 let count = self.index.counts_of(&workload.organisation).workloads;
                 within(phrase::workloads_of_organisation, count + 1, MAX_WORKLOADS)?;

@@ -621,6 +621,32 @@ fn deleted_workload_is_gone_with_its_last_copy() {
     assert_eq!(country.active("w")[0].epoch, 2, "the epoch must rise, because agents refuse earlier ones");
 }
 
+/// Format 5 is the control. It must give the answer of the releases that wrote it.
+#[test]
+fn other_organisation_cannot_take_the_name_of_a_deleted_workload() {
+    for format in [5, 6] {
+        let mut country = Country::new();
+        country.f.switch_on(format);
+        let (ada, other) = (country.ada(), country.chefs[2].clone());
+        country.f.bind(&other, "c", "chef", UserRole::Softwarebetreiber, &[]);
+        let spec = spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None);
+        country.f.act(&ada, apply("w", spec.clone()));
+        let copy = country.active("w").remove(0);
+        country.f.act(&ada, Command::DeleteWorkload { name: workload("w") });
+        country.receipt("w", copy.cluster.as_str(), copy.epoch);
+
+        let mut foreign = apply("w", spec.clone());
+        let Command::ApplyWorkload { organisation, .. } = &mut foreign else { unreachable!() };
+        *organisation = name("c");
+        if format == 5 {
+            country.f.act(&other, foreign);
+        } else {
+            conflict(&country.f.refused(&other, foreign), "may have left data");
+            country.f.act(&ada, apply("w", spec));
+        }
+    }
+}
+
 #[test]
 fn ready_report_completes_a_relocation() {
     let mut country = Country::new();

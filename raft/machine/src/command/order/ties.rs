@@ -20,12 +20,7 @@ impl State {
     pub(crate) fn check_ordered(&self, workload: &Workload) -> Result<(), Refusal> {
         let name = &workload.name;
         self.check_shared(workload)?;
-        let Some(order) = self.open_order(name) else {
-            // Nobody has cleared the data of an order that ended while its provider was excluded.
-            let is_foreign =
-                self.order(name).and(self.last_owner(name)).is_some_and(|owner| *owner != workload.organisation);
-            return if is_foreign { Err(conflict(phrase::name_was_used(name))) } else { Ok(()) };
-        };
+        let Some(order) = self.open_order(name) else { return Ok(()) };
         if workload.organisation != order.provider || workload.customer.as_ref() != Some(&order.customer) {
             return Err(conflict(phrase::workload_of_order(name, &order.provider, &order.customer)));
         }
