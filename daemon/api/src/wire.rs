@@ -161,7 +161,7 @@ pub struct StreamResult {
     pub answer: StreamAnswer,
 }
 
-/// The outcome of an envelope in a stream, or the problem that prevented one.
+/// The answer to one signed command in a stream: its outcome in the log, or the problem that prevented an outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum StreamAnswer {

@@ -405,7 +405,7 @@ fn kept_context(site: &Site) -> crate::context::Context {
 }
 
 #[tokio::test]
-async fn site_with_entered_pin_is_asked() {
+async fn client_turns_to_another_site_only_if_its_trust_anchor_is_pinned() {
     let (nord, sued) = (Site::start().await, Site::named("sued").await);
     let (_listener, address) = hanging_site();
     let mut context = nord.context();

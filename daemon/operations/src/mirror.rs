@@ -319,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn derived_value_follows_a_change_of_its_kind() {
+    fn cached_value_is_computed_again_after_its_resources_change() {
         let mirror = mirror();
         let read = || mirror.typed::<Entry>(Kind::CatalogueEntry)[0].title.clone();
         let title = || mirror.derived("title".to_owned(), &[Kind::CatalogueEntry], read);

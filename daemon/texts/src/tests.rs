@@ -1,4 +1,4 @@
-//! Checks that both languages have the same messages, and all that the code uses.
+//! Checks that both languages have the same messages, including every message that the code uses.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -183,7 +183,7 @@ fn sites_serve_valid_bundles_and_revocation_lists() {
     let said = cli.run(&["--lang", "en", "network", "matrix", "--config", &cli.text("nord.yaml")]).expect(0);
     assert!(said.out.contains(&nord.pki.to_string()) && said.out.contains("SPIFFE"), "{}", said.out);
 
-    // After a restart, the lists are still there, and their numbers do not start again.
+    // The revocation lists survive a restart, and their sequence numbers continue.
     drop((at_nord, at_sued));
     let _at_sued = sued.serve(&cli);
     assert!(sued.list(&list_path, is_revoked).number() >= newer.number());

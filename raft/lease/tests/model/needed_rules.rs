@@ -163,7 +163,7 @@ fn rule_9_restarted_agent_reads_the_desired_state() {
 }
 
 #[test]
-fn rule_9_restarted_agent_signs_receipts_after_earlier_grants() {
+fn rule_9_receipt_waits_until_grants_from_before_a_restart_have_ended() {
     let left = Left { restarts: 1, ..Left::default() };
     // Only the process before the restart answers guards.
     let only = |world: &World, action: &Action| match action {

@@ -607,7 +607,7 @@ fn preview_shows_the_effect_on_the_quorum() {
 
 /// Such nodes and keys were probably named by mistake.
 #[test]
-fn preview_lists_unrelated_nodes_and_keys() {
+fn preview_lists_nodes_and_keys_that_the_excluded_site_does_not_own() {
     let country = Country::new();
     let one = site_order(&country.f, "site-b");
     let Order::ExcludeSite { site, mut nodes, mut keys, reason } = one else { panic!("not an exclusion of a site") };

@@ -110,8 +110,8 @@ impl Group {
     }
 }
 
-/// The algorithms that the federation uses from the log index of this profile's resource version on. Each list starts
-/// with the strongest algorithm, and connections prefer this order.
+/// The algorithms that the federation uses. A profile takes effect at the log index of its resource version. Each list
+/// starts with the strongest algorithm, and connections prefer this order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "CryptoProfileDocument")]

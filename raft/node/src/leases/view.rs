@@ -38,7 +38,7 @@ impl CurrentState {
         // lies between the applied and the effective membership.
         let unknown = committed.map_or(0, |(at, _)| at.index).max(known_id.index);
         if applied >= unknown && same {
-            // The change only added or removed a learner, if there was one.
+            // The voters have not changed since the applied membership. At most a learner was added or removed.
             return Some(Self { state, effective: known_id, previous: 0 });
         }
         Some(Self { state, effective: id_of(&effective_at), previous: unknown })
