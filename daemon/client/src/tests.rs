@@ -405,7 +405,7 @@ fn kept_context(site: &Site) -> crate::context::Context {
 }
 
 #[tokio::test]
-async fn client_turns_to_another_site_only_if_its_trust_anchor_is_pinned() {
+async fn client_falls_back_only_to_pinned_sites() {
     let (nord, sued) = (Site::start().await, Site::named("sued").await);
     let (_listener, address) = hanging_site();
     let mut context = nord.context();

@@ -31,7 +31,7 @@ struct CachedResource {
 
 enum Stored {
     Tree(Rc<Resource>),
-    /// JSON takes much less memory than a tree. It is for kinds that have many thousand resources, and whose readers use the type.
+    /// JSON text, which takes much less memory than a tree. Used for kinds with many thousands of resources.
     Text(Box<str>),
 }
 

@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn log_must_be_copied_at_the_next_start_if_the_sidecar_is_damaged() {
+    fn damaged_sidecar_sets_the_copy_flag() {
         let dir = tempfile::tempdir().unwrap();
         let (sidecar, _) = Sidecar::open(dir.path(), None).unwrap();
         sidecar.reset(dir.path(), 5).unwrap();

@@ -16,7 +16,7 @@ use super::Der;
 use crate::id::KeyId;
 use crate::key::PublicKey;
 
-/// A site issues certificates with one CA. Each of its other CAs is in one of these phases.
+/// The phase of a site's next or earlier CA. The CA that issues certificates now does not have a phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum AuthorityPhase {
