@@ -104,9 +104,14 @@ pub fn request(request: &OrderRequest) -> Table {
     ])
 }
 
+/// Returns the availability, with the time that it does not cover.
 #[must_use]
 pub fn availability(statement: &MonthlyStatement) -> String {
-    statement.availability.map_or_else(|| t!("offer-unmeasured"), numbers::percent)
+    match (statement.availability.map(numbers::percent), statement.unmeasured_millis) {
+        (None, _) => t!("offer-unmeasured"),
+        (Some(share), 0) => share,
+        (Some(share), millis) => t!("statement-partly-measured", availability = share, time = age(millis)),
+    }
 }
 
 /// Returns the sums of a statement.
@@ -124,6 +129,7 @@ pub fn sums(statement: &MonthlyStatement) -> Table {
         (t!("column-availability"), Some(availability(statement))),
         (t!("statement-downtime"), downtime(statement.downtime_millis)),
         (t!("statement-planned"), downtime(statement.planned_downtime_millis)),
+        (t!("statement-unmeasured"), Some(statement.unmeasured_millis).filter(|millis| *millis > 0).map(age)),
     ])
 }
 
@@ -152,4 +158,24 @@ pub fn lines(statement: &MonthlyStatement) -> Table {
         ]);
     }
     table
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn availability_names_the_time_that_was_not_measured() {
+        let statement = serde_json::json!({
+            "order": "db", "month": "2027-01", "customer": "a", "provider": "b", "entry": "e", "closed": true, "until": 1,
+            "lines": [], "total": "0", "measuredMillis": 1, "plannedDowntimeMillis": 0, "downtimeMillis": 0,
+            "availability": "100", "meter": null,
+        });
+        let whole: MonthlyStatement = serde_json::from_value(statement).unwrap();
+        assert!(!sums(&whole).render().contains("measured"));
+
+        let partly = MonthlyStatement { unmeasured_millis: 5 * 86_400_000, ..whole.clone() };
+        assert_eq!(availability(&partly), format!("{}, 5 d not measured", availability(&whole)));
+        assert!(sums(&partly).render().contains("Not measured (no quorum)"));
+    }
 }

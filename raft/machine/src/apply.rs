@@ -65,6 +65,8 @@ impl State {
             Ok(entry) => (entry.stamp.max(next), self.authenticate(&entry.envelope, verifier)),
             Err(error) => (next, Err(entry_refusal(error))),
         };
+        self.note_gap(now);
+
         let entry = RecordedEntry::Command(bytes.to_vec());
         match author {
             Ok(author) => {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
 use crate::coordinators::{Loss, Proof};
@@ -75,6 +76,15 @@ pub(crate) struct LastOwner(pub(crate) OrgName);
 impl Row for LastOwner {
     const TAG: u8 = 68;
     type Key = WorkloadName;
+}
+
+/// The end of a time without a quorum, by its start. The row exists until all statements have counted that time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct GapEnd(pub(crate) Millis);
+
+impl Row for GapEnd {
+    const TAG: u8 = 71;
+    type Key = Millis;
 }
 
 /// Something that was excluded. Rows are only added, because an exclusion is permanent.
@@ -172,6 +182,7 @@ verbund_model::kinds!(tables! {
     proofs: Proof,
     losses: Loss,
     last_owners: LastOwner,
+    gaps: GapEnd,
 });
 
 fn put_back<R: Row>(table: &mut Table<R>, bytes: &[u8]) -> Result<(), String> {

@@ -304,7 +304,7 @@ macro_rules! kinds {
                     |statement| (statement.order.clone(), statement.month);
                 status [
                     "closed", "until", "lines", "total", "measuredMillis", "plannedDowntimeMillis", "downtimeMillis",
-                    "availability", "meter"
+                    "unmeasuredMillis", "availability", "meter"
                 ] times ["until"]
             }
         }

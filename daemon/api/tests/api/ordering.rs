@@ -60,7 +60,7 @@ pub fn statement() -> MonthlyStatement {
     let statement = json!({
         "order": "w", "month": "2027-01", "customer": "o", "provider": "p", "entry": "e", "closed": false, "until": 1,
         "lines": [line], "total": "-0.5", "measuredMillis": 1, "plannedDowntimeMillis": 0, "downtimeMillis": 0,
-        "availability": "100", "meter": meter,
+        "unmeasuredMillis": 1, "availability": "100", "meter": meter,
     });
     from_value(statement).unwrap()
 }

@@ -244,6 +244,8 @@ pub struct Statement {
     planned_downtime_millis: u64,
     /// All other milliseconds without a ready copy.
     downtime_millis: u64,
+    /// Milliseconds that were not measured, because the federation had no quorum. They do not count as available.
+    unmeasured_millis: u64,
 }
 
 /// A quantity with its net price and cost, in euros.
@@ -285,6 +287,7 @@ impl From<MonthlyStatement> for Statement {
             availability: of.availability,
             planned_downtime_millis: of.planned_downtime_millis,
             downtime_millis: of.downtime_millis,
+            unmeasured_millis: of.unmeasured_millis,
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Orders: the steps of customers and providers, and the states in which they are possible.
 
+mod gaps;
 mod meter;
 mod ties;
 

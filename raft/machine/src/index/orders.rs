@@ -20,6 +20,8 @@ pub(crate) struct Orders {
     pub(crate) sharing: Sets<WorkloadName, OrderName>,
     /// The month of each order's statement that is not closed.
     pub(crate) open_months: OrdMap<OrderName, Month>,
+    /// The orders whose availability is being measured, by the time up to which their statement counts.
+    pub(crate) measuring: OrdSet<(Millis, OrderName)>,
     pub(crate) due: OrdSet<(Millis, Due)>,
 }
 
@@ -54,9 +56,11 @@ impl Orders {
         }
         self.set_due(month.end(), Due::Closing(order.clone()), present);
         if present {
+            self.measuring.extend(statement.is_measuring().then(|| (statement.until, order.clone())));
             self.open_months.insert(order, month);
         } else {
             self.open_months.remove(&order);
+            self.measuring.remove(&(statement.until, order));
         }
     }
 

@@ -1,6 +1,7 @@
 //! A country in which `b` offers a service and `kost` orders it.
 
 use serde_json::Value;
+use verbund_machine::{Entry, LogEntry};
 use verbund_model::catalogue::{MonthlyStatement, OrderState, OrderStep, SealedPart, ServiceOrder};
 use verbund_model::resource::{
     ClusterSpec, CopyPhase, CopyReport, Der, FailoverAuthority, Millis, Mode, Network, OrganisationKey, Recipient,
@@ -9,7 +10,7 @@ use verbund_model::resource::{
 use verbund_model::{Accepted, Command, Document, WrittenResource};
 
 use crate::country::{Country, cluster_spec, spec};
-use crate::support::build::name;
+use crate::support::build::{at, name};
 use crate::support::keys::Signer;
 
 pub const DAY: Millis = 24 * 60 * 60 * 1000;
@@ -55,8 +56,12 @@ pub fn shared_workload(spec: WorkloadSpec) -> Command {
 
 impl Market {
     pub fn new() -> Self {
+        Self::with_format(verbund_machine::FORMAT)
+    }
+
+    pub fn with_format(format: u32) -> Self {
         let mut country = Country::new();
-        country.f.switch_all_on();
+        country.f.switch_on(format);
         for (site, chef) in ["nord", "site-b", "site-c"].into_iter().zip(country.chefs.clone()) {
             let (cluster, spec) =
                 (format!("c-{site}"), ClusterSpec { networks: [Network::Landesnetz].into(), ..cluster_spec() });
@@ -201,10 +206,31 @@ impl Market {
 
     /// Moves the clock, and does the work that has become due, as a node would.
     pub fn wait_until(&mut self, time: Millis) {
-        self.country.f.wait_until(time);
-        while self.country.f.state.has_month_to_close(time) {
-            self.country.f.act(&self.country.node(0), Command::CloseMonth {});
+        self.keep_quorum_until(time);
+        self.do_due_work();
+    }
+
+    /// Moves the clock, with an entry every two minutes while an order is measured. Unsigned entries are the quickest.
+    pub fn keep_quorum_until(&mut self, time: Millis) {
+        let f = &mut self.country.f;
+        if f.state.statements().any(|held| held.value.is_measuring()) {
+            for stamp in (f.state.time()..time).step_by(120_000) {
+                f.index += 1;
+                let entry = Entry { stamp, envelope: Vec::new() }.to_bytes();
+                f.state.apply(at(f.index), LogEntry::Command(&entry), &f.verifier);
+            }
         }
+        f.wait_until(time);
+    }
+
+    /// Submits what a leader would, and returns the number of commands.
+    pub fn do_due_work(&mut self) -> usize {
+        let mut commands = 0;
+        while self.country.f.state.has_month_to_close(self.country.f.clock) {
+            self.country.f.act(&self.country.node(0), Command::CloseMonth {});
+            commands += 1;
+        }
+        commands
     }
 
     pub fn wait(&mut self, millis: Millis) {

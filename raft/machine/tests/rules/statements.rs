@@ -9,6 +9,8 @@ use crate::country::{restored, unreachable};
 use crate::market::{DAY, Market, ordered_spec, workload};
 use crate::support::build::name;
 
+mod gaps;
+
 const HOUR: Millis = DAY / 24;
 
 fn month(text: &str) -> Month {
@@ -53,7 +55,7 @@ fn figures_do_not_depend_on_when_the_month_is_closed() {
         if closes_in_time {
             market.wait_until(later)
         } else {
-            market.country.f.wait_until(later)
+            market.keep_quorum_until(later)
         }
         market.step(OrderStep::End {});
         ["2027-03", "2027-04", "2027-05"]

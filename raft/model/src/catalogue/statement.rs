@@ -1,6 +1,10 @@
 //! Monthly statements. The statement of the running month is also the order's meter: apply advances it at each change,
 //! and readers advance their copy to the present with the same function.
 
+mod stored;
+
+use std::ops::Range;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
@@ -13,7 +17,8 @@ const HOUR: i128 = 3_600_000;
 
 /// The usage, costs and availability of an order in one month.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(remote = "Self", rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(rename = "MonthlyStatement")]
 pub struct MonthlyStatement {
     /// Name of the order.
     pub order: OrderName,
@@ -35,6 +40,9 @@ pub struct MonthlyStatement {
     pub total: Decimal,
     /// Milliseconds in which the availability was measured.
     pub measured_millis: u64,
+    /// Milliseconds that were not measured, because the federation had no quorum. Absent if there were none.
+    #[serde(default, skip_serializing_if = "stored::is_zero")]
+    pub unmeasured_millis: u64,
     /// Milliseconds without a ready copy after a planned change or move.
     pub planned_downtime_millis: u64,
     /// All other milliseconds without a ready copy.
@@ -144,9 +152,27 @@ impl StatementLine {
     }
 }
 
+/// Whether the federation could observe a service during some time.
+#[derive(Clone, Copy)]
+enum Period {
+    Observed,
+    WithoutQuorum { is_exclusive: bool },
+}
+
 impl MonthlyStatement {
     /// Counts the time up to `now`, but not beyond the end of the month. Then computes quantities, costs and availability.
     pub fn advance(&mut self, now: Millis) {
+        self.count(now, Period::Observed);
+    }
+
+    /// Like [`Self::advance`], up to the end of a `gap` in which the federation had no quorum. A service that was up is
+    /// not measured in the gap. An exclusive one is down, because its lease has ended.
+    pub fn cross(&mut self, gap: Range<Millis>, is_exclusive: bool) {
+        self.count(gap.start, Period::Observed);
+        self.count(gap.end, Period::WithoutQuorum { is_exclusive });
+    }
+
+    fn count(&mut self, now: Millis, period: Period) {
         let (from, to) = (self.until, now.min(self.month.end()).max(self.until));
         if let Some(meter) = &self.meter {
             let before = |end: Millis| end.clamp(from, to) - from;
@@ -161,15 +187,28 @@ impl MonthlyStatement {
                 };
                 line.measure.0 = line.measure.0.saturating_add(i128::from(amount).saturating_mul(time.into()));
             }
-            let measured = if meter.health == Health::Unmeasured { 0 } else { served };
-            let down = if meter.health == Health::Down { served } else { 0 };
-            let planned = down.min(before(meter.planned_until));
+
+            let (measured, unmeasured, down, planned) = match (meter.health, period) {
+                (Health::Unmeasured, _) => (0, 0, 0, 0),
+                (_, Period::WithoutQuorum { is_exclusive: true }) => (served, 0, served, 0),
+                (Health::Down, _) => (served, 0, served, served.min(before(meter.planned_until))),
+                (Health::Up, Period::WithoutQuorum { .. }) => (0, served, 0, 0),
+                (Health::Up, Period::Observed) => (served, 0, 0, 0),
+            };
             self.measured_millis = self.measured_millis.saturating_add(measured);
+            self.unmeasured_millis = self.unmeasured_millis.saturating_add(unmeasured);
             self.planned_downtime_millis = self.planned_downtime_millis.saturating_add(planned);
             self.downtime_millis = self.downtime_millis.saturating_add(down - planned);
         }
         self.until = to;
         self.add_up();
+    }
+
+    /// Returns true if the time after `until` counts for the availability.
+    #[must_use]
+    pub fn is_measuring(&self) -> bool {
+        let serves = |meter: &Meter| meter.service_until.is_none_or(|end| self.until < end);
+        self.meter.as_ref().is_some_and(|meter| meter.health != Health::Unmeasured && serves(meter))
     }
 
     fn add_up(&mut self) {
@@ -201,6 +240,7 @@ impl MonthlyStatement {
             closed: false,
             lines: self.lines.iter().filter(continues).map(from_zero).collect(),
             measured_millis: 0,
+            unmeasured_millis: 0,
             planned_downtime_millis: 0,
             downtime_millis: 0,
             meter: Some(meter),

@@ -18,10 +18,10 @@ use crate::object::{Object, label};
 use crate::state::State;
 
 impl State {
-    /// Returns true if [`Command::CloseMonth`] would change something at `now`.
+    /// Returns true if the leader has to submit [`Command::CloseMonth`] at `now`.
     #[must_use]
     pub fn has_month_to_close(&self, now: Millis) -> bool {
-        self.index.orders.due.get_min().is_some_and(|(at, _)| *at <= now)
+        self.index.orders.due.get_min().is_some_and(|(at, _)| *at <= now) || self.has_gap_work(now)
     }
 
     fn open_statement(&self, order: &OrderName) -> Option<&MonthlyStatement> {
@@ -32,8 +32,10 @@ impl State {
     /// Returns the order's statement for the month of `now`, without storing the months that have ended before.
     fn running_statement(&self, order: &OrderName, now: Millis) -> Option<MonthlyStatement> {
         let mut statement = self.open_statement(order)?.clone();
+        self.cross_gaps(&mut statement);
         while statement.month.end() <= now {
             statement = statement.close()?;
+            self.cross_gaps(&mut statement);
         }
         Some(statement)
     }
@@ -98,6 +100,7 @@ impl CommandContext<'_> {
 
     fn close_months(&mut self, order: &OrderName) {
         while let Some(mut over) = self.state.open_statement(order).filter(|one| one.month.end() <= self.now).cloned() {
+            self.state.cross_gaps(&mut over);
             let next = over.close();
             self.put(over);
             next.into_iter().for_each(|next| self.put(next));
@@ -275,7 +278,16 @@ impl CommandContext<'_> {
                 Due::Order(name) => self.forget_order(name),
             }
         }
-        if due.is_empty() { Accepted::Unchanged { version: self.state.federation().version } } else { self.changed() }
+
+        for order in self.state.orders_behind_gaps() {
+            if let Some(running) = self.state.running_statement(&order, self.now) {
+                self.put_statement(running);
+            }
+        }
+        self.state.forget_counted_gaps();
+
+        let is_unchanged = due.is_empty() && self.events.is_empty();
+        if is_unchanged { Accepted::Unchanged { version: self.state.federation().version } } else { self.changed() }
     }
 
     /// Deletes an order with everything that is left of it, so that its name is free again.
@@ -304,6 +316,7 @@ fn empty_statement(order: &ServiceOrder, now: Millis) -> MonthlyStatement {
         lines: Vec::new(),
         total: Decimal::ZERO,
         measured_millis: 0,
+        unmeasured_millis: 0,
         planned_downtime_millis: 0,
         downtime_millis: 0,
         availability: None,
