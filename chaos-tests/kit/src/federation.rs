@@ -42,6 +42,8 @@ pub struct Settings {
     pub delayed: BTreeMap<usize, Duration>,
     /// Binary for the command line and the daemons. `None` for the tested binary.
     pub binary: Option<PathBuf>,
+    /// Profile of timings. Earlier releases have only `quick`.
+    pub timings: &'static str,
 }
 
 impl Settings {
@@ -63,7 +65,7 @@ impl Default for Settings {
     /// Returns settings with one coordinator, which is the fastest option for tests about other topics.
     fn default() -> Self {
         let (networks, delayed) = (Vec::new(), BTreeMap::new());
-        Self { coordinators: 1, threshold: 1, extra: String::new(), networks, delayed, binary: None }
+        Self { coordinators: 1, threshold: 1, extra: String::new(), networks, delayed, binary: None, timings: "quick" }
     }
 }
 
@@ -116,6 +118,10 @@ impl Federation {
             ["--data-dir", &data],
         ];
         arguments.extend(rest.as_flattened().iter().map(|text| (*text).to_owned()));
+        // Earlier releases do not know the option, and found with the timings of `quick`.
+        if settings.timings != "quick" || cli.run(&["found", "--help"])?.contains("--timings") {
+            arguments.extend(["--timings", settings.timings].map(String::from));
+        }
         cli.run(&arguments.iter().map(String::as_str).collect::<Vec<_>>())?;
         let id = FederationId(verbund_model::Hash::default());
         let mut federation = Self { sites: vec![first], cli, id, settings, links, directory };
