@@ -64,6 +64,21 @@ tests:
   - expr: count(ALERTS{alertname="VerbundBackupOld", alertstate="firing"})
     eval_time: 52h
     exp_samples: [{labels: '{}', value: 1}]
+- name: a cluster holds no lease, and only a site with a quorum counts
+  interval: 1m
+  input_series:
+  - {series: 'verbund_quorum_held{instance="mitte"}', values: '1x10'}
+  - {series: 'verbund_quorum_held{instance="sued"}', values: '0x10'}
+  - {series: 'verbund_alarm_active{instance="mitte", alarm="no-lease"}', values: '1x5'}
+  - {series: 'verbund_cluster_lease_missing{instance="mitte", cluster="nord-1", site="nord"}', values: '1x5 0x4'}
+  - {series: 'verbund_cluster_lease_missing{instance="sued", cluster="sued-1", site="sued"}', values: '1x10'}
+  promql_expr_test:
+  - expr: count by (alertname, cluster) (ALERTS{alertstate="firing", alertname!="VerbundNoQuorum"})
+    eval_time: 3m
+    exp_samples: [{labels: '{alertname="VerbundClusterWithoutLease", cluster="nord-1"}', value: 1}]
+  - expr: count(ALERTS{alertname="VerbundClusterWithoutLease"})
+    eval_time: 8m
+    exp_samples: []
 - name: no agent of a cluster works
   interval: 1m
   input_series:

@@ -14,7 +14,7 @@ groups:
       summary_en: "The daemon {{ $labels.instance }} does not answer."
       action_en: "Check it on its machine: systemctl status verbund, journalctl -u verbund. Until it runs, its site counts as lost."
   - alert: VerbundAlarm
-    expr: max by (alarm) (verbund_alarm_active) > 0
+    expr: max by (alarm) (verbund_alarm_active{alarm!="no-lease"}) > 0
     labels: {severity: page}
     annotations:
       summary: "Alarm {{ $labels.alarm }} im Verbund."
@@ -136,6 +136,16 @@ groups:
       action: "verbund status zeigt, welche es sind und was verloren gehen kann. Den Failover startet: verbund failover NAME."
       summary_en: "{{ $value }} workloads are down until a person decides about the failover."
       action_en: "verbund status shows which ones, and what may be lost. To fail over: verbund failover NAME."
+  - alert: VerbundClusterWithoutLease
+    # Ein Standort ohne Quorum erfährt nicht, dass die Fachverfahren umgezogen sind. Für ihn gilt VerbundNoQuorum.
+    expr: max by (cluster, site) (verbund_cluster_lease_missing == 1 and on (instance) verbund_quorum_held == 1)
+    for: 30s
+    labels: {severity: page}
+    annotations:
+      summary: "Der Cluster {{ $labels.cluster }} ({{ $labels.site }}) hält keine Lease. Seine exklusiven Fachverfahren müssen dort stoppen."
+      action: "verbund status nennt die Fachverfahren und sagt, was zu tun ist (Alarm no-lease)."
+      summary_en: "The cluster {{ $labels.cluster }} ({{ $labels.site }}) holds no lease. Its exclusive workloads must stop there."
+      action_en: "verbund status names the workloads, and says what to do (alarm no-lease)."
   - alert: VerbundWorkloadNowhere
     expr: max(verbund_workloads{state="nowhere"}) > 0
     for: 2m

@@ -12,10 +12,16 @@ alarm-learner-differs = Knoten { $node }, der nicht abstimmt, hat bei Index { $i
 alarm-equivocation = Knoten { $node } hat für Index { $index } zwei verschiedene Köpfe des Logs signiert. Der Knoten ist manipuliert, oder jemand anderes hat seinen Schlüssel. Seinen Standort ausschließen.
 alarm-forged-head = Knoten { $from } hat im Namen des Knotens { $node } einen Kopf des Logs weitergegeben, den { $node } nicht signiert hat. Den Knoten { $from } untersuchen. Im Zweifel seinen Standort aussetzen.
 alarm-unknown-format = Eintrag { $index } hat diesen Verbund auf Log-Format { $format } umgestellt, aber dieser Daemon kennt nur Format { $known }. Den Daemon aktualisieren und neu starten.
+alarm-no-lease = Der Cluster { $cluster } hält keine Lease. Deshalb { $count ->
+    [one] muss sein exklusives Fachverfahren { $workloads } dort stoppen
+   *[other] müssen seine { $count } exklusiven Fachverfahren dort stoppen: { $workloads }
+}.
+alarm-no-lease-refused = Sein Agent fragt nach der Lease, aber keine Mehrheit der stimmberechtigten Knoten gewährt sie. Am Standort { $site } „verbund check network“ ausführen. Oder ein Fachverfahren umziehen: verbund failover NAME
+alarm-no-lease-silent = Sein Agent verlängert die Lease nicht. Prüfen, ob der Agent und der Daemon von { $site } laufen und einander erreichen, und das Log des Agenten lesen. Oder ein Fachverfahren umziehen: verbund failover NAME
 alarm-node-removed = Der Standort { $site } meldet, dass dieser Knoten endgültig entfernt wurde. Diesen Knoten anhalten. Ist sein Standort noch Mitglied, einen neuen Knoten hinzufügen (verbund node add). Wurde der Standort ausgeschlossen, braucht er eine Einladung und neue Schlüssel.
 
 notice-no-leader = Kein Leader mit Quorum ist erreichbar. Dieser Standort kann nicht schreiben, und Lesen geht nur mit --stale. „verbund check network“ zeigt, welche Verbindung fehlt.
-notice-voter-lags = Knoten { $node } von { $site } antwortet, empfängt aber keine Einträge vom Leader. Seine Stimme zählt deshalb nicht. Dort „verbund check network“ ausführen.
+notice-voter-lags = Knoten { $node } von { $site } antwortet, empfängt aber keine Nachrichten vom Leader. Seine Stimme zählt deshalb nicht. Dort „verbund check network“ ausführen.
 notice-unheard = Dieser Knoten weiß noch nicht, welche Anordnungen es gibt, weil noch keine Mehrheit der Standorte geantwortet hat. Bis dahin stimmt er nicht ab. Er fragt weiter. „verbund check network“ zeigt, welche Standorte er nicht erreicht.
 notice-restored = Dieser Knoten wurde aus einer Sicherung wiederhergestellt. Er nimmt nicht teil, bis die Koordinatoren von ihm aus die nächste Verbundgeneration gründen (verbund federation recover --dry-run).
 notice-directive-unrecorded = Anordnung { $number } ist hier in Kraft, steht aber noch nicht im Log. Das geschieht von selbst, sobald es ein Quorum gibt.

@@ -432,6 +432,7 @@ silence-site-unheard = kein Kontakt zum Standort
 silence-agent = keine Meldung des Agenten seit { $since }
 silence-agent-never = sein Agent hat noch nichts gemeldet
 copy-unknown = unbekannt: { $why }
+copy-no-lease = muss stoppen: Der Cluster hält keine Lease
 copy-leaves = stoppt, sobald die neue läuft
 move-overlaps = Die neue Kopie startet, bevor die alte stoppt. Kurz laufen beide.
 status-placing-unread = der Zustand der Fachverfahren ist unbekannt, weil er nicht lesbar ist ({ $reason }). Den ganzen Fehler zeigt: verbund get placements

@@ -12,10 +12,16 @@ alarm-learner-differs = Node { $node }, which does not vote, has a different his
 alarm-equivocation = Node { $node } signed two different log heads for index { $index }. The node is manipulated, or somebody else has its key. Exclude its site.
 alarm-forged-head = Node { $from } forwarded a log head in the name of node { $node } that { $node } did not sign. Examine node { $from }. In doubt, suspend its site.
 alarm-unknown-format = Entry { $index } switched this federation to log format { $format }, but this daemon only knows format { $known }. Update the daemon and start it again.
+alarm-no-lease = The cluster { $cluster } holds no lease, so { $count ->
+    [one] its exclusive workload { $workloads } must stop there
+   *[other] its { $count } exclusive workloads must stop there: { $workloads }
+}.
+alarm-no-lease-refused = Its agent asks for the lease, but no majority of voters grants it. Run "verbund check network" at { $site }. To move a workload instead: verbund failover NAME
+alarm-no-lease-silent = Its agent does not renew the lease. Check that the agent and the daemon of { $site } run and reach each other, and read the agent's log. To move a workload instead: verbund failover NAME
 alarm-node-removed = The site { $site } reports that this node was removed permanently. Stop this node. If its site is still a member, add a new node (verbund node add). If the site was excluded, it needs an invitation and new keys.
 
 notice-no-leader = No leader with a quorum is reachable. This site cannot write, and reads need --stale. "verbund check network" shows which connection is missing.
-notice-voter-lags = Node { $node } at { $site } answers, but does not receive the leader's entries, so its vote does not count. Run "verbund check network" there.
+notice-voter-lags = Node { $node } at { $site } answers, but does not receive the leader's messages, so its vote does not count. Run "verbund check network" there.
 notice-unheard = This node does not know yet which directives exist, because a majority of sites has not answered. Until then it does not vote. It continues to ask. "verbund check network" shows which sites it cannot reach.
 notice-restored = This node was restored from a backup. It does not take part until the coordinators found the next federation generation from it (verbund federation recover --dry-run).
 notice-directive-unrecorded = Directive { $number } is in force here, but the log has not recorded it yet. That happens by itself as soon as there is a quorum.

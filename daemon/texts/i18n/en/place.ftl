@@ -432,6 +432,7 @@ silence-site-unheard = no contact with the site
 silence-agent = no report from the agent since { $since }
 silence-agent-never = its agent has not reported yet
 copy-unknown = unknown: { $why }
+copy-no-lease = must stop: the cluster holds no lease
 copy-leaves = stops once the new one runs
 move-overlaps = The new copy starts before the old one stops. Both run for a moment.
 status-placing-unread = the state of the workloads is unknown, because it cannot be read ({ $reason }). To see the full error, run: verbund get placements
