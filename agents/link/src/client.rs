@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{Stream, StreamExt as _};
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status, Streaming};
@@ -76,13 +76,19 @@ fn nonsense(error: impl std::fmt::Display) -> LinkError {
 #[derive(Clone, Debug)]
 pub struct Link {
     client: AgentClient<Channel>,
+    attempts: Arc<Notify>,
 }
 
 impl Link {
     #[must_use]
     pub fn new(dialled: Dialled) -> Self {
-        let client = AgentClient::new(dialled.0).max_decoding_message_size(MAX_MESSAGE);
-        Self { client: client.max_encoding_message_size(4 * MAX_MESSAGE) }
+        let client = AgentClient::new(dialled.channel).max_decoding_message_size(MAX_MESSAGE);
+        Self { client: client.max_encoding_message_size(4 * MAX_MESSAGE), attempts: dialled.attempts }
+    }
+
+    /// Waits for an attempt to open the connection. Returns at once if there was one since the last call.
+    pub async fn connecting(&self) {
+        self.attempts.notified().await;
     }
 
     /// Follows the desired state of the cluster. `have` contains the workloads that have objects in the cluster.

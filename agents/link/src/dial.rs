@@ -9,6 +9,7 @@ use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use http::Uri;
 use hyper_util::rt::TokioIo;
+use tokio::sync::Notify;
 use tonic::transport::{Channel, Endpoint};
 use tower::Service;
 use verbund_identity::Subject;
@@ -45,19 +46,24 @@ pub(crate) enum ConnectError {
 
 /// A connection to a daemon. It is opened when it is first used. If it breaks, it is opened again with the next address.
 #[derive(Clone, Debug)]
-pub struct Dialled(pub(crate) Channel);
+pub struct Dialled {
+    pub(crate) channel: Channel,
+    /// Notified at each attempt to open the connection.
+    pub(crate) attempts: Arc<Notify>,
+}
 
 impl DialTarget {
     /// Prepares a connection. Must be called within a tokio runtime.
     #[must_use]
     pub fn dial(self) -> Dialled {
-        let connector = Connector { target: Arc::new(self), turn: Arc::new(AtomicUsize::new(0)) };
+        let attempts = Arc::new(Notify::new());
+        let connector = Connector { target: Arc::new(self), turn: Arc::default(), attempts: attempts.clone() };
         // The connector ignores this address and uses its own.
         let endpoint = Endpoint::from_static("http://daemon.invalid")
             .http2_keep_alive_interval(KEEPALIVE)
             .keep_alive_timeout(KEEPALIVE)
             .keep_alive_while_idle(true);
-        Dialled(endpoint.connect_with_connector_lazy(connector))
+        Dialled { channel: endpoint.connect_with_connector_lazy(connector), attempts }
     }
 }
 
@@ -67,6 +73,7 @@ struct Connector {
     /// The position of the address to try first. It advances with each connection, so that the agent does not stay with a daemon
     /// that answers but cannot help.
     turn: Arc<AtomicUsize>,
+    attempts: Arc<Notify>,
 }
 
 impl Service<Uri> for Connector {
@@ -79,6 +86,7 @@ impl Service<Uri> for Connector {
     }
 
     fn call(&mut self, _uri: Uri) -> Self::Future {
+        self.attempts.notify_one();
         let (target, turn) = (self.target.clone(), self.turn.fetch_add(1, Ordering::Relaxed));
         async move {
             let mut addresses = target.addresses.clone();

@@ -1,5 +1,5 @@
 //! Connects an enrolled agent to its site's daemons. The agent requests a certificate with its registered key, and the next one
-//! well before that one expires.
+//! well before that one expires, or as soon as the daemons refuse it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,6 +21,9 @@ use crate::enrolment::Enrolment;
 
 /// Delay after a failed request for a certificate.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
+
+/// Delay between two checks of a connection that does not work. A lease lasts for several of them.
+const CHECK_DELAY: Duration = Duration::from_secs(1);
 
 /// The reason why an agent cannot connect to its site.
 #[derive(Debug, thiserror::Error)]
@@ -87,12 +90,21 @@ impl Connection {
         Ok(Self { link: Link::new(DialTarget { who, dialer, addresses }.dial()), identity, trust, requester })
     }
 
-    /// Renews the certificate after a part of its lifetime has passed. `jitter`, from 0 to 1, varies that time between agents.
-    /// Never returns.
+    /// Renews the certificate after a part of its lifetime has passed, and replaces one that the daemons refuse. `jitter`, from 0
+    /// to 1, varies that time between agents. Never returns.
     pub async fn keep_fresh(&self, jitter: f64) {
         loop {
             let now = || i64::try_from(self.requester.clock.wall() / 1_000).unwrap_or(i64::MAX);
-            renewal_due(&self.identity.certificate(), jitter, now).await;
+            let certificate = self.identity.certificate();
+            tokio::select! {
+                biased;
+                () = renewal_due(&certificate, jitter, now) => {}
+                () = self.link.connecting() => {
+                    self.replace_if_refused().await;
+                    continue;
+                }
+            }
+
             match self.renew().await {
                 Ok(()) => tracing::info!("certificate renewed"),
                 Err(error) => {
@@ -101,6 +113,27 @@ impl Connection {
                          certificate expires");
                     tokio::time::sleep(RETRY_DELAY).await;
                 }
+            }
+        }
+    }
+
+    /// Replaces the certificate if the daemons can be reached only without it. That covers every cause, such as a revoked
+    /// certificate or CA. The error of a call does not show the cause, because TLS 1.3 refuses a client after the handshake.
+    async fn replace_if_refused(&self) {
+        let Err(LinkError::Unreachable(cause)) = self.link.sessions().await else { return };
+
+        let replaced = match self.requester.request_without_certificate().await {
+            Ok((certified, key)) => self.install(&certified, &key).await,
+            Err(error) => Err(error),
+        };
+        match replaced {
+            Ok(()) => {
+                tracing::info!(%cause, "cannot connect with the agent's certificate; replaced it");
+                tokio::time::sleep(RETRY_DELAY).await;
+            }
+            Err(error) => {
+                tracing::debug!(%error, "cannot get a certificate with the registered key either; retrying");
+                tokio::time::sleep(CHECK_DELAY).await;
             }
         }
     }
@@ -114,11 +147,16 @@ impl Connection {
                 self.requester.request_without_certificate().await?
             }
         };
-        if let Some(anchors) = self.requester.reported(&certified).await {
+        self.install(&certified, &key).await
+    }
+
+    /// Uses a new certificate, and the trust anchors that came with it, for all further connections.
+    async fn install(&self, certified: &Certified, key: &SoftwareKey) -> Result<(), ConnectionError> {
+        if let Some(anchors) = self.requester.reported(certified).await {
             // This number is always newer than the last bundle, because only this function replaces the bundle.
             let _applied = self.trust.set_bundle(self.requester.bundle(self.trust.sequence() + 1, &anchors));
         }
-        Ok(self.identity.replace_pkcs8(chain(&certified), certified.anchor.into(), pkcs8(&key)?)?)
+        Ok(self.identity.replace_pkcs8(chain(certified), certified.anchor.clone().into(), pkcs8(key)?)?)
     }
 }
 

@@ -1,8 +1,7 @@
 //! The agent over real sockets: its certificate, questions of its daemon, and answers to guards.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::StreamExt as _;
@@ -33,8 +32,23 @@ struct CertifyingDaemon {
     ca: IssuingCa,
     anchor: Vec<u8>,
     agent: PublicKey,
-    /// True if the next certificate has already expired when it is issued.
-    expired: AtomicBool,
+    /// The flaw of the next certificate.
+    flaw: Mutex<Option<Flaw>>,
+}
+
+/// The reason why a daemon refuses a certificate.
+#[derive(Clone, Copy, PartialEq)]
+enum Flaw {
+    Expired,
+    UnknownCa,
+}
+
+/// Creates an issuing CA below a root that no daemon trusts.
+fn unknown_ca(domain: &TrustDomain) -> IssuingCa {
+    let (root_key, ca_key, before) = (key(Algorithm::P384), key(Algorithm::P384), OffsetDateTime::now_utc() - DAY);
+    let root = make_root(&root_key, domain, DAY * 300, before).unwrap();
+    let ca = issue_ca(&root_key, &root, ca_key.public_key(), domain, DAY * 30, before).unwrap();
+    IssuingCa::new(domain.clone(), ca, ca_key).unwrap()
 }
 
 fn not_now<T>() -> Result<T, AgentServiceError> {
@@ -77,9 +91,12 @@ impl AgentService for CertifyingDaemon {
             ip_addresses: Vec::new(),
             lifetime: DAY,
         };
-        let since = if self.expired.swap(false, Ordering::Relaxed) { 2 * DAY } else { Duration::ZERO };
-        let leaf = self.ca.issue_leaf(&leaf, OffsetDateTime::now_utc() - since).unwrap();
-        let chain = vec![leaf.der().to_vec(), self.ca.certificate().der().to_vec()];
+        let flaw = self.flaw.lock().unwrap().take();
+        let since = if flaw == Some(Flaw::Expired) { 2 * DAY } else { Duration::ZERO };
+        let unknown = (flaw == Some(Flaw::UnknownCa)).then(|| unknown_ca(self.ca.trust_domain()));
+        let ca = unknown.as_ref().unwrap_or(&self.ca);
+        let leaf = ca.issue_leaf(&leaf, OffsetDateTime::now_utc() - since).unwrap();
+        let chain = vec![leaf.der().to_vec(), ca.certificate().der().to_vec()];
         Ok(Certified { chain, anchor: self.anchor.clone(), anchors: vec![self.anchor.clone()] })
     }
 }
@@ -90,12 +107,12 @@ fn key(algorithm: Algorithm) -> Arc<SoftwareKey> {
 
 /// Starts a daemon. Returns the enrolment of an agent with it.
 async fn start_daemon(agent: &PublicKey) -> (Enrolment, Questions) {
-    start_daemon_with(agent, false, false).await
+    start_daemon_with(agent, false, None).await
 }
 
-/// Starts a daemon. If `replaced` is true, the site has replaced the root certificate that the enrolment contains. If `expired`
-/// is true, the first certificate that the daemon issues has already expired.
-async fn start_daemon_with(agent: &PublicKey, replaced: bool, expired: bool) -> (Enrolment, Questions) {
+/// Starts a daemon. If `replaced` is true, the site has replaced the root certificate that the enrolment contains. The first
+/// certificate that the daemon issues has the `flaw`.
+async fn start_daemon_with(agent: &PublicKey, replaced: bool, flaw: Option<Flaw>) -> (Enrolment, Questions) {
     let domain: TrustDomain = "alpha.dvc".parse().unwrap();
     let now = OffsetDateTime::now_utc();
     let before = now - 3 * DAY;
@@ -130,7 +147,7 @@ async fn start_daemon_with(agent: &PublicKey, replaced: bool, expired: bool) -> 
         anchors: vec![Der(enrolled)],
     };
     let questions = Questions::new();
-    let desk = Arc::new(CertifyingDaemon { ca, anchor, agent: agent.clone(), expired: expired.into() });
+    let desk = Arc::new(CertifyingDaemon { ca, anchor, agent: agent.clone(), flaw: flaw.into() });
     let incoming = acceptor.map(|accepted| Ok::<_, std::io::Error>(accepted.stream));
     tokio::spawn(serve(desk, domain, questions.clone(), incoming, std::future::pending()));
     (enrolment, questions)
@@ -152,11 +169,20 @@ async fn only_the_registered_key_gets_a_certificate() {
 
 #[tokio::test]
 async fn expired_certificate_is_replaced() {
+    expect_replaced(Flaw::Expired).await;
+}
+
+#[tokio::test]
+async fn certificate_of_an_unknown_ca_is_replaced() {
+    expect_replaced(Flaw::UnknownCa).await;
+}
+
+async fn expect_replaced(flaw: Flaw) {
     let signer = key(Algorithm::P256);
-    let (enrolment, _) = start_daemon_with(signer.public_key(), false, true).await;
+    let (enrolment, _) = start_daemon_with(signer.public_key(), false, Some(flaw)).await;
     let clock = Arc::new(SystemClock);
     let connection = Connection::open(enrolment, signer, clock, Dialer::default(), AnchorStore::none()).await.unwrap();
-    assert!(connection.link.sessions().await.is_err(), "control: the daemon refuses an expired certificate");
+    assert!(connection.link.sessions().await.is_err(), "control: the daemon refuses the first certificate");
     let heard = async {
         while connection.link.sessions().await.is_err() {
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -173,7 +199,7 @@ async fn expired_certificate_is_replaced() {
 #[tokio::test]
 async fn agent_follows_its_site_to_a_new_root() {
     let signer = key(Algorithm::P256);
-    let (enrolment, _) = start_daemon_with(signer.public_key(), true, false).await;
+    let (enrolment, _) = start_daemon_with(signer.public_key(), true, None).await;
     let folder = tempfile::tempdir().unwrap();
     let open = || {
         let anchors = AnchorStore::in_folder(folder.path());
