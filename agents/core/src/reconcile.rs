@@ -145,6 +145,16 @@ impl Work<'_> {
         // An older epoch never runs again. Neither does an epoch with a receipt that it has stopped (lease.md 11).
         let seen = facts.map_or(0, |facts| facts.epoch).max(given.floor);
         if copy.epoch < seen || facts.is_some_and(|facts| facts.stopped >= copy.epoch && facts.stopped > 0) {
+            // Otherwise an exclusive copy that runs here would outlast its lease.
+            let has_lease = matches!(given.right, Right::Held { .. } | Right::Starting);
+            if let Some(facts) = facts.filter(|facts| facts.is_exclusive() && !has_lease) {
+                self.fence(facts, Some((copy, context)), observed, &Why::NoLease);
+            }
+            let reason = format!(
+                "epoch {} cannot start, because this cluster has already stopped it or run a later one; move the workload",
+                copy.epoch
+            );
+            self.report(copy.epoch, CopyPhase::Failed { reason });
             return;
         }
         if copy.is_exclusive() {

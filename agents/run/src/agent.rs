@@ -15,7 +15,7 @@ use crate::reconciling::Reconciler;
 use crate::reporting::{self, Outbox};
 use crate::state::Shared;
 use crate::uplink::Uplink;
-use crate::watching::{self, AgentError};
+use crate::watching::{self, AgentError, Recovered};
 use crate::{databases, leasing, starting};
 
 /// The dependencies of an agent.
@@ -77,25 +77,48 @@ impl<D: Driver, U: Uplink> Agent<D, U> {
     ///
     /// Fails if this process must exit.
     pub async fn run(self) -> Result<(), AgentError> {
-        let Self { shared, outbox, parts: Parts { driver, uplink, signer, clock, sessions } } = self;
-        let mut author = Author::new(uplink.clone(), signer, clock, sessions);
-        let reconciler = Reconciler::new(shared.clone(), driver.clone(), outbox.clone());
-        let measuring = reporting::measure(shared.clone(), driver.clone(), outbox.clone());
-        let registered = async move {
-            starting::register(&shared, &mut author).await;
-            tokio::select! {
-                () = databases::sample(shared.clone(), driver.clone(), outbox.clone()) => Ok(()),
-                ended = watching::watch(shared.clone(), driver, uplink.clone()) => ended,
-                () = leasing::renew(shared.clone(), uplink) => Ok(()),
-                () = reporting::report(shared.clone(), outbox, author) => Ok(()),
-            }
-        };
-        tokio::select! {
-            ended = registered => ended,
-            // This also runs while the agent cannot register, because exclusive copies must be stopped once their lease has
-            // expired.
-            () = reconciler.run() => Ok(()),
-            () = measuring => Ok(()),
+        loop {
+            let Recovered { generation } = self.run_until_recovery().await?;
+            tracing::warn!(generation, "the federation was recovered; registering this agent again");
+
+            // The recovery may have dropped any entry that this agent has seen or caused. So it continues like a new process.
+            self.shared.forget_log();
+            self.outbox.forget_log();
         }
+    }
+
+    /// Registers a start, and works under it until the federation generation ends.
+    async fn run_until_recovery(&self) -> Result<Recovered, AgentError> {
+        let Self { shared, outbox, parts: Parts { driver, uplink, signer, clock, sessions } } = self;
+        let mut author = Author::new(uplink.clone(), signer.clone(), clock.clone(), sessions.clone());
+        let reconciler = Reconciler::new(shared.clone(), driver.clone(), outbox.clone());
+
+        let registered = async move {
+            let generation = starting::register(shared, &mut author).await;
+            let working = async {
+                tokio::join!(
+                    databases::sample(shared.clone(), driver.clone(), outbox.clone()),
+                    leasing::renew(shared.clone(), uplink.clone()),
+                    reporting::report(shared.clone(), outbox.clone(), author),
+                )
+            };
+            beside(watching::watch(shared.clone(), driver.clone(), uplink.clone(), generation), working).await
+        };
+
+        // These also run while the agent cannot register, because exclusive copies must be stopped once their lease has expired.
+        let measuring = reporting::measure(shared.clone(), driver.clone(), outbox.clone());
+        beside(registered, async { tokio::join!(reconciler.run(), measuring) }).await
+    }
+}
+
+/// Runs `background` until `main` has ended.
+async fn beside<T>(main: impl Future<Output = T>, background: impl Future) -> T {
+    let background = async {
+        background.await;
+        std::future::pending().await
+    };
+    tokio::select! {
+        ended = main => ended,
+        never = background => never,
     }
 }

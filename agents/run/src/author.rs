@@ -1,6 +1,7 @@
 //! Submits the agent's commands: sessions, sequence numbers, signatures.
 
 use std::fs;
+use std::hash::{BuildHasher as _, RandomState};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,6 +19,9 @@ use crate::uplink::Uplink;
 
 /// The validity of an envelope, in milliseconds. It is long enough to find a leader, and below the limit of 15 min.
 const VALIDITY: Millis = 5 * 60 * 1000;
+/// Each author shortens the validity by a random time below this, in milliseconds. Otherwise two agents of one cluster that
+/// register at the same moment would sign the same bytes, and both get the same incarnation.
+const VALIDITY_SPREAD: Millis = 60 * 1000;
 /// A session is no longer used if it ends within this time, in milliseconds.
 const MIN_REMAINING: Millis = 20 * 60 * 1000;
 /// Delay before a command with an unknown outcome is submitted again.
@@ -36,6 +40,8 @@ pub enum AuthorError {
     Keep { path: PathBuf, source: std::io::Error },
     #[error("cannot open a session: {0}")]
     Session(String),
+    #[error("the daemon is in federation generation {found}, but this agent has registered in generation {own}")]
+    OtherGeneration { found: u32, own: u32 },
 }
 
 /// Stores the session between starts. A key may open only a few sessions, and each lasts a day.
@@ -102,13 +108,23 @@ pub struct Author<U> {
     session: Option<(Sessions, Session)>,
     /// Sequence numbers that were reserved for this process and are still unused.
     reserved: std::ops::Range<u64>,
+    validity: Millis,
+    /// The only federation generation for which it signs, once that is fixed.
+    generation: Option<u32>,
 }
 
 impl<U: Uplink> Author<U> {
     #[must_use]
     pub fn new(uplink: U, signer: Arc<dyn Signer>, clock: Arc<dyn Clock>, store: SessionStore) -> Self {
         let key = key_id(signer.public_key());
-        Self { uplink, signer, key, clock, store, session: None, reserved: 0..0 }
+        let validity = VALIDITY - RandomState::new().hash_one(()) % VALIDITY_SPREAD;
+        Self { uplink, signer, key, clock, store, session: None, reserved: 0..0, validity, generation: None }
+    }
+
+    /// Signs only for the federation generation of the last accepted command from now on, and returns that generation. Reports
+    /// name epochs and rounds, which may mean something else after a recovery.
+    pub(crate) fn keep_generation(&mut self) -> u32 {
+        *self.generation.insert(self.session.as_ref().map_or(0, |(_, session)| session.generation))
     }
 
     /// Signs a command and waits for its outcome. After [`AuthorError::Link`] the command may have been applied.
@@ -157,6 +173,10 @@ impl<U: Uplink> Author<U> {
             return Ok((sessions, session));
         }
         let sessions = self.uplink.sessions().await?;
+        if let Some(own) = self.generation.filter(|own| *own != sessions.generation) {
+            return Err(AuthorError::OtherGeneration { found: sessions.generation, own });
+        }
+
         let stored = self.store.read().await;
         let (generation, number) = (sessions.generation, sessions.last);
         let known = stored.filter(|stored| (stored.generation, stored.number) == (generation, number));
@@ -216,7 +236,7 @@ impl<U: Uplink> Author<U> {
             (sessions.federation, sessions.generation),
             self.key,
             (session, sequence),
-            self.clock.wall().saturating_add(VALIDITY),
+            self.clock.wall().saturating_add(self.validity),
             command,
         );
         Ok(Envelope::direct(&statement, |message| self.signer.sign(message))?.to_bytes())

@@ -113,6 +113,11 @@ impl Outbox {
         inner.signed.retain(|name, _| names.contains(name));
     }
 
+    /// Forgets all reports, whether they were submitted or not.
+    pub(crate) fn forget_log(&self) {
+        *self.inner() = Inner::default();
+    }
+
     fn observe(&self, observation: Observation) {
         self.inner().observation = Some(observation);
         self.shared.news.notify_one();

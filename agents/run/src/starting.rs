@@ -13,15 +13,18 @@ use crate::uplink::Uplink;
 const FIRST_DELAY: Duration = Duration::from_millis(200);
 const MAX_DELAY: Duration = Duration::from_secs(2);
 
-/// Registers this start, and retries until that succeeds. Exclusive workloads only start after that.
-pub(crate) async fn register<U: Uplink>(shared: &Shared, author: &mut Author<U>) {
+/// Registers this start, and retries until that succeeds. Exclusive workloads only start after that. Returns the federation
+/// generation whose log contains the registration.
+pub(crate) async fn register<U: Uplink>(shared: &Shared, author: &mut Author<U>) -> u32 {
     let command = Command::RegisterStart { cluster: shared.config.cluster.clone() };
     let mut wait = FIRST_DELAY;
     loop {
         match author.submit_once(&command).await {
             Ok(Outcome::Accepted(Accepted::Changed { version })) => {
-                tracing::info!(incarnation = version, "registered this start of the agent");
-                return shared.registered(Incarnation(version));
+                let generation = author.keep_generation();
+                tracing::info!(incarnation = version, generation, "registered this start of the agent");
+                shared.registered(Incarnation(version), generation);
+                return generation;
             }
             Ok(outcome) => tracing::warn!(
                 ?outcome,

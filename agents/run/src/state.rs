@@ -59,6 +59,8 @@ struct Inner {
     started: Tick,
     /// `None` until the start is registered.
     holder: Option<Holder>,
+    /// The federation generation in which the start was registered.
+    generation: u32,
     desk: GuardDesk,
     desired: Option<Arc<Desired>>,
     scopes: Arc<Scopes>,
@@ -100,20 +102,7 @@ pub(crate) struct ReconcileTarget {
 impl Shared {
     pub(crate) fn new(config: AgentConfig, clock: Arc<dyn Clock>) -> Arc<Self> {
         let started = clock.tick();
-        let inner = Inner {
-            started,
-            holder: None,
-            desk: GuardDesk::new(),
-            desired: None,
-            scopes: Arc::default(),
-            dirty: BTreeSet::new(),
-            floors: BTreeMap::new(),
-            cleared: BTreeSet::new(),
-            databases: BTreeMap::new(),
-            released: BTreeMap::new(),
-            set_aside: BTreeSet::new(),
-            held: false,
-        };
+        let inner = Inner::new(started);
         let counts = Counts::default();
         counts.looked.set(started);
         Arc::new(Self { config, clock, inner: Mutex::new(inner), work: Notify::new(), news: Notify::new(), counts })
@@ -125,9 +114,18 @@ impl Shared {
     }
 
     /// Stores the incarnation that the log gave this run of the agent. From now on the agent can ask for a lease.
-    pub(crate) fn registered(&self, incarnation: Incarnation) {
+    pub(crate) fn registered(&self, incarnation: Incarnation, generation: u32) {
         let now = self.clock.tick();
-        self.inner().holder = Some(Holder::start(self.config.cluster.clone(), incarnation, now));
+        let mut inner = self.inner();
+        inner.holder = Some(Holder::start(self.config.cluster.clone(), incarnation, now));
+        inner.generation = generation;
+    }
+
+    /// Forgets the lease and everything else that came from the log (lease.md 9). Exclusive copies get no new time of grace.
+    pub(crate) fn forget_log(&self) {
+        let mut inner = self.inner();
+        let (scopes, set_aside) = (inner.scopes.clone(), std::mem::take(&mut inner.set_aside));
+        *inner = Inner { scopes, set_aside, ..Inner::new(inner.started) };
     }
 
     /// Adopts a desired state. `begun` is the tick at which the watch was requested.
@@ -168,10 +166,15 @@ impl Shared {
     pub(crate) fn handle_message(&self, message: RenewalMessage) {
         let now = self.clock.tick();
         let mut inner = self.inner();
+        let generation = inner.generation;
         // Only a holder sends renewals, so messages about them imply one.
         let Some(holder) = &mut inner.holder else { return };
         match message {
             RenewalMessage::Membership(membership) => holder.know(membership.id, membership.voters, now),
+            // After a recovery, the same lease may be open, but the desired state here may come from lost entries (lease.md 8).
+            RenewalMessage::Answer(answer) if answer.voter.generation() != generation => {
+                tracing::debug!(voter = %answer.voter, "ignoring an answer from another federation generation");
+            }
             RenewalMessage::Answer(answer) => {
                 if let Err(error) = holder.answered(&answer, now) {
                     tracing::debug!(voter = %answer.voter, %error, "ignoring an answer to a lease renewal");
@@ -384,6 +387,24 @@ impl Shared {
 }
 
 impl Inner {
+    fn new(started: Tick) -> Self {
+        Self {
+            started,
+            holder: None,
+            generation: 0,
+            desk: GuardDesk::new(),
+            desired: None,
+            scopes: Arc::default(),
+            dirty: BTreeSet::new(),
+            floors: BTreeMap::new(),
+            cleared: BTreeSet::new(),
+            databases: BTreeMap::new(),
+            released: BTreeMap::new(),
+            set_aside: BTreeSet::new(),
+            held: false,
+        }
+    }
+
     fn mark_exclusive(&mut self) {
         let copies = self.desired.iter().flat_map(|desired| desired.workloads.values());
         let exclusive = copies.filter(|copy| copy.is_exclusive()).map(|copy| copy.workload.clone());

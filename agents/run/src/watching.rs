@@ -23,16 +23,35 @@ pub enum AgentError {
     Superseded(Incarnation),
 }
 
-/// Watches the desired state, and starts again whenever the watch ends. Fails if a newer agent of this cluster has started.
+/// The federation has continued in a later generation, whose log may lack entries that the agent knows.
+pub(crate) struct Recovered {
+    pub(crate) generation: u32,
+}
+
+/// Watches the desired state, and starts again whenever the watch ends. Returns after a recovery has ended the federation
+/// generation `own`. Fails if a newer agent of this cluster has started.
 pub(crate) async fn watch<D: Driver, U: Uplink>(
     shared: Arc<Shared>,
     driver: Arc<D>,
     uplink: U,
-) -> Result<(), AgentError> {
+    own: u32,
+) -> Result<Recovered, AgentError> {
     let (mut wait, repeats) = (FIRST_DELAY, Repeats::default());
     loop {
-        match once(&shared, &*driver, &uplink, &mut wait).await {
+        let (have, is_listed) = have(&shared, &*driver).await;
+        let ended = tokio::select! {
+            ended = once(&shared, &uplink, own, &have, &mut wait) => ended,
+            // The daemon reports only workloads as gone that the agent has named.
+            () = listable(&*driver), if !is_listed => continue,
+        };
+
+        match ended {
             Ended::Superseded(own) => return Err(AgentError::Superseded(own)),
+            Ended::Generation(generation) if generation > own => return Ok(Recovered { generation }),
+            Ended::Generation(generation) => tracing::warn!(
+                generation,
+                "the site's daemon belongs to a federation generation that has ended; ignoring it, stop that daemon"
+            ),
             Ended::Link(error) => {
                 if let Some(unlogged) = repeats.due(&error.to_string(), Instant::now()) {
                     tracing::info!(%error, unlogged, "lost the watch on the desired state; reconnecting");
@@ -48,15 +67,22 @@ pub(crate) async fn watch<D: Driver, U: Uplink>(
 
 enum Ended {
     Superseded(Incarnation),
+    /// The daemon is in this federation generation, and the agent has registered in another.
+    Generation(u32),
     Link(LinkError),
     Adopt(AdoptError),
 }
 
-async fn once<D: Driver, U: Uplink>(shared: &Shared, driver: &D, uplink: &U, wait: &mut Duration) -> Ended {
-    let have = have(shared, driver).await;
+async fn once<U: Uplink>(
+    shared: &Shared,
+    uplink: &U,
+    own: u32,
+    have: &BTreeSet<WorkloadName>,
+    wait: &mut Duration,
+) -> Ended {
     // The daemon cannot begin to read before it is asked, so its read begins after this tick (lease.md 9).
     let begun = shared.clock.tick();
-    let mut watch = match uplink.watch(shared.config.cluster.clone(), &have).await {
+    let mut watch = match uplink.watch(shared.config.cluster.clone(), have).await {
         Ok(watch) => watch,
         Err(error) => return Ended::Link(error),
     };
@@ -66,6 +92,17 @@ async fn once<D: Driver, U: Uplink>(shared: &Shared, driver: &D, uplink: &U, wai
             Err(error) => return Ended::Link(error),
         };
         let (first, index) = (update.first, update.desired.index);
+
+        // Indexes and incarnations of two federation generations cannot be compared. A recovery ends every watch, so it is enough
+        // to ask after the first state.
+        if first {
+            match uplink.sessions().await {
+                Ok(sessions) if sessions.generation != own => return Ended::Generation(sessions.generation),
+                Ok(_) => {}
+                Err(error) => return Ended::Link(error),
+            }
+        }
+
         match shared.adopt(update, begun) {
             Ok(()) => {
                 *wait = FIRST_DELAY;
@@ -80,14 +117,25 @@ async fn once<D: Driver, U: Uplink>(shared: &Shared, driver: &D, uplink: &U, wai
     }
 }
 
-/// Returns the workloads that have objects in the cluster. If the cluster does not answer, returns the wanted ones.
-async fn have<D: Driver>(shared: &Shared, driver: &D) -> BTreeSet<WorkloadName> {
+/// Returns the workloads that have objects in the cluster, and true. If the cluster does not answer, returns the wanted ones, and
+/// false.
+async fn have<D: Driver>(shared: &Shared, driver: &D) -> (BTreeSet<WorkloadName>, bool) {
     match driver.present().await {
-        Ok(present) => present,
+        Ok(present) => (present, true),
         Err(error) => {
             tracing::warn!(%error,
                 "cannot list the workloads in the cluster; assuming those that the federation wants here");
-            shared.desired().map(|desired| desired.workloads.keys().cloned().collect()).unwrap_or_default()
+            (shared.desired().map(|desired| desired.workloads.keys().cloned().collect()).unwrap_or_default(), false)
+        }
+    }
+}
+
+/// Waits until the cluster lists its workloads.
+async fn listable<D: Driver>(driver: &D) {
+    loop {
+        tokio::time::sleep(MAX_DELAY).await;
+        if driver.present().await.is_ok() {
+            return;
         }
     }
 }

@@ -190,7 +190,7 @@ fn receipt_is_recorded_before_it_is_signed() {
     assert!(matches!(receipt[0].act, Act::SignReceipt { epoch: 4 }));
     // An epoch with a receipt never runs again, but a later one does.
     let again = copy(EXCLUSIVE, DesiredRole::Active, 4, &bodies());
-    assert_eq!(acts(&round(&mut toy, &again, HELD)), [""; 0]);
+    assert_eq!(acts(&round(&mut toy, &again, HELD)), ["report"]);
     assert!(toy.pods.is_empty());
     let later = copy(EXCLUSIVE, DesiredRole::Active, 5, &bodies());
     assert_eq!(phase(&settle(&mut toy, &later, HELD)), Some(CopyPhase::Ready));
@@ -271,12 +271,20 @@ fn namespace_is_quiet_only_after_its_quota_status_is_updated() {
 }
 
 #[test]
-fn older_epochs_are_ignored() {
+fn older_epochs_are_only_reported() {
     let mut toy = Toy::default();
     settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 5, &bodies()), HELD);
-    assert_eq!(acts(&round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 4, &bodies()), HELD)), [""; 0]);
+    assert_eq!(acts(&round(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 4, &bodies()), HELD)), ["report"]);
     let five = copy(EXCLUSIVE, DesiredRole::Active, 5, &bodies());
-    assert_eq!(acts(&round(&mut toy, &five, Given { floor: 6, ..HELD })), [""; 0]);
+    assert_eq!(acts(&round(&mut toy, &five, Given { floor: 6, ..HELD })), ["report"]);
+}
+
+#[test]
+fn later_epoch_than_the_desired_one_stops_without_the_lease() {
+    let mut toy = Toy::default();
+    settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 5, &bodies()), HELD);
+    let four = copy(EXCLUSIVE, DesiredRole::Active, 4, &bodies());
+    assert_eq!(acts(&round(&mut toy, &four, LOST)), ["quota", "traffic", "pods", "report"]);
 }
 
 #[test]

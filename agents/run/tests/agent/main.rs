@@ -4,5 +4,6 @@
 
 mod agent;
 mod desk;
+mod recoveries;
 mod webhooks;
 mod wire;

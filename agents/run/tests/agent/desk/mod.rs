@@ -100,14 +100,20 @@ impl Clock for TestClock {
     }
 }
 
+type Used = BTreeMap<u64, (Vec<u8>, Outcome)>;
 type Check = Box<dyn Fn(&Simulated, &WorkloadName) + Send>;
 
 /// The knowledge of the daemon and of the federation behind it.
 #[derive(Default)]
 pub struct State {
     commands: Vec<Command>,
-    /// Outcomes by session and sequence number.
-    sessions: BTreeMap<u64, BTreeMap<u64, Outcome>>,
+    /// Payloads and outcomes by session and sequence number.
+    sessions: BTreeMap<u64, Used>,
+    /// The federation generation.
+    generation: u32,
+    /// The workloads that the last watch named.
+    pub have: BTreeSet<WorkloadName>,
+    cut_watches: bool,
     refused: usize,
     answers: bool,
     cut: bool,
@@ -201,6 +207,26 @@ impl Fixture {
 
     pub fn close_lease(&self) {
         self.change(|desired| desired.lease = None);
+    }
+
+    /// Returns the desired state, for [`Self::recover`].
+    pub fn backup(&self) -> Desired {
+        (**self.desired.borrow()).clone()
+    }
+
+    /// Founds the next federation generation from a log with this desired state. It contains no command of an agent.
+    pub fn recover(&self, desired: Desired) {
+        let mut state = self.state.lock().unwrap();
+        state.generation += 1;
+        state.sessions.clear();
+        state.commands.clear();
+        drop(state);
+        self.desired.send_replace(Arc::new(desired));
+    }
+
+    /// Makes new watches fail.
+    pub fn cut_watches(&self, cut: bool) {
+        self.state.lock().unwrap().cut_watches = cut;
     }
 
     /// Accepts the next registrations of a start, but loses the answers to them.
@@ -325,6 +351,9 @@ impl Daemon {
         assert!(PureVerifier.verify(self.signer.public_key(), &signed.message, signed.signature), "a bad signature");
         let statement = Statement::from_payload(&envelope.payload).unwrap();
         let state = &mut *self.state.lock().unwrap();
+        if statement.generation != state.generation {
+            return Err(Refusal::WrongGeneration { found: statement.generation, current: state.generation });
+        }
         let session = statement.session;
         if matches!(statement.command, Command::OpenSession {}) {
             let last = state.sessions.keys().last().copied().unwrap_or(0);
@@ -335,9 +364,9 @@ impl Daemon {
             return Ok(Outcome::Accepted(Accepted::SessionOpened { until: WALL + 24 * 3_600_000 }));
         }
         let used = state.sessions.get_mut(&session).ok_or(Refusal::NoSession { session })?;
-        if let Some(first) = used.get(&statement.sequence) {
-            // Tests never send different bytes with the same number.
-            return Ok(first.clone());
+        if let Some((payload, first)) = used.get(&statement.sequence) {
+            let reused = Refusal::SequenceReused { sequence: statement.sequence };
+            return if *payload == envelope.payload { Ok(first.clone()) } else { Err(reused) };
         }
         if let (Command::Receipt { workload, .. }, Some(check)) = (&statement.command, &state.on_receipt) {
             check(&self.cluster, workload);
@@ -350,7 +379,7 @@ impl Daemon {
             });
         }
         let outcome = Outcome::Accepted(Accepted::Changed { version: self.desired.borrow().index });
-        used.insert(statement.sequence, outcome.clone());
+        used.insert(statement.sequence, (envelope.payload.clone(), outcome.clone()));
         state.commands.push(statement.command);
         Ok(outcome)
     }
@@ -360,12 +389,16 @@ pub struct Following {
     daemon: Daemon,
     changes: watch::Receiver<Arc<Desired>>,
     sent: Option<Arc<Desired>>,
+    generation: u32,
 }
 
 impl Updates for Following {
     async fn next(&mut self) -> Result<Update, LinkError> {
         loop {
             self.daemon.reached()?;
+            if self.daemon.state.lock().unwrap().generation != self.generation {
+                return Err(gone());
+            }
             let desired = self.changes.borrow_and_update().clone();
             if self.sent.as_ref().is_none_or(|sent| sent.index < desired.index) {
                 let before = self.sent.replace(desired.clone());
@@ -384,9 +417,19 @@ impl Updates for Following {
 impl Uplink for Daemon {
     type Watch = Following;
 
-    async fn watch(&self, _cluster: ClusterName, _have: &BTreeSet<WorkloadName>) -> Result<Following, LinkError> {
+    async fn watch(&self, _cluster: ClusterName, have: &BTreeSet<WorkloadName>) -> Result<Following, LinkError> {
         self.reached()?;
-        Ok(Following { daemon: self.clone(), changes: self.desired.subscribe(), sent: None })
+        let mut state = self.state.lock().unwrap();
+        if state.cut_watches {
+            return Err(gone());
+        }
+        state.have.clone_from(have);
+        Ok(Following {
+            daemon: self.clone(),
+            changes: self.desired.subscribe(),
+            sent: None,
+            generation: state.generation,
+        })
     }
 
     async fn renew(
@@ -395,19 +438,24 @@ impl Uplink for Daemon {
     ) -> Result<BoxStream<'static, Result<RenewalMessage, LinkError>>, LinkError> {
         self.reached()?;
         let id = MembershipId { term: 1, node: 1, index: 3 };
-        let voters = Voters::uniform([NodeId(1), NodeId(2), NodeId(3)]);
+        let generation = self.state.lock().unwrap().generation;
+        let voters = Voters::uniform([1, 2, 3].map(|number| NodeId::mint(generation, number)));
         let mut heard = vec![Ok(RenewalMessage::Membership(Membership { id, voters }))];
         // A single voter is not a majority. Voters do not answer an agent whose start is not the registered one (lease.md 2).
         let registered = self.desired.borrow().lease.map(|lease| lease.incarnation);
         let answering = match registered {
             Some(registered) if registered == renewal.incarnation.0 => {
-                1 + u64::from(self.state.lock().unwrap().answers)
+                1 + u32::from(self.state.lock().unwrap().answers)
             }
             _ => 0,
         };
         for voter in 1..=answering {
             let renewal = renewal.clone();
-            heard.push(Ok(RenewalMessage::Answer(Answer { renewal, voter: NodeId(voter), membership: id })));
+            heard.push(Ok(RenewalMessage::Answer(Answer {
+                renewal,
+                voter: NodeId::mint(generation, voter),
+                membership: id,
+            })));
         }
         Ok(stream::iter(heard).boxed())
     }
@@ -434,8 +482,8 @@ impl Uplink for Daemon {
         let state = self.state.lock().unwrap();
         let newest = state.sessions.last_key_value();
         let last = newest.map_or(0, |(number, _)| *number);
-        let highest = |used: &BTreeMap<u64, Outcome>| used.last_key_value().map_or(0, |(sequence, _)| *sequence);
+        let highest = |used: &Used| used.last_key_value().map_or(0, |(sequence, _)| *sequence);
         let open = newest.map(|(_, used)| OpenSession { until: WALL + 24 * 3_600_000, highest: highest(used) });
-        Ok(Sessions { federation: FederationId::default(), generation: 0, last, time: WALL, open })
+        Ok(Sessions { federation: FederationId::default(), generation: state.generation, last, time: WALL, open })
     }
 }
