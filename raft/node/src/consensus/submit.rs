@@ -18,6 +18,8 @@ use crate::local::Local;
 use crate::peers::Peers;
 use batcher::Batcher;
 pub(crate) use edge::Edge;
+#[cfg(feature = "fuzzing")]
+pub(crate) use forward::read_result;
 pub(crate) use forward::write_result;
 
 /// How long a write waits for a leader.

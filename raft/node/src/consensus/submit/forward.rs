@@ -99,7 +99,7 @@ pub(crate) fn write_result(result: Result<Submitted, SubmitError>) -> proto::Sub
     proto::SubmitResult { result: Some(result) }
 }
 
-fn read_result(result: proto::SubmitResult) -> Result<Submitted, SubmitError> {
+pub(crate) fn read_result(result: proto::SubmitResult) -> Result<Submitted, SubmitError> {
     use proto::submit_result::Result as Reply;
     let garbled = || unknown("cannot read the leader's answer");
     match result.result.ok_or_else(garbled)? {
