@@ -103,6 +103,13 @@ impl Contact {
         Ok(Self(Connection::over(line).await?))
     }
 
+    /// Returns an answer of any status. Fails if the connection is closed or the answer is not JSON.
+    pub async fn get(&mut self, path: &str) -> Result<Answered> {
+        let answer = self.0.get(path).await?;
+        let text = || format!("{} {path}: {}", Method::GET, answer.status);
+        Ok(Answered { status: answer.status, body: serde_json::from_slice(&answer.body).with_context(text)? })
+    }
+
     /// Posts any JSON. Returns answers of any status. Fails if the connection is closed or the answer is not JSON.
     pub async fn post(&mut self, path: &str, body: &Value) -> Result<Answered> {
         let answer = self.0.post(path, "application/json", Bytes::from(serde_json::to_vec(body)?)).await?;

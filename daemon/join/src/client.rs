@@ -7,7 +7,7 @@ use bytes::Bytes;
 use http_body_util::{BodyExt as _, Full, Limited};
 use hyper::client::conn::http2;
 use hyper::header::DATE;
-use hyper::{Method, Request, StatusCode};
+use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -20,7 +20,7 @@ use verbund_tls::{Alpn, DialError, Dialer, PeerConnection, Pin, Pinned, Proxy};
 
 use crate::protocol::{
     AdmissionStatus, Admitted, CHALLENGE_INFO, Challenge, ChallengeRequest, ExclusionRequest, Hello, JoinRefusal,
-    JoinRequest, ListsMessage, MAX_MESSAGE, Membership,
+    JoinRequest, ListsMessage, MAX_MESSAGE, Membership, Time,
 };
 
 /// Validity of a request. The limit for envelopes is 15 minutes; the rest allows for clocks that differ.
@@ -293,22 +293,29 @@ pub async fn was_removed(
     Ok(membership.node == node && membership.removed)
 }
 
-/// Returns the time of a member's clock, in milliseconds since 1970, rounded to seconds. It comes from the date of an HTTP
-/// response (RFC 9110, 6.6.1), and does not need clocks that agree. Fails if the member does not answer.
+/// Returns the time of a member's clock, in milliseconds since 1970. This does not need clocks that agree. Fails if the
+/// member does not answer.
 pub async fn clock_of(
     dialer: &Dialer,
     addresses: &[verbund_tls::Address],
     pinned: &Pinned,
 ) -> Result<Millis, JoinError> {
     let mut contact = Contact::over(dialer.dial_for_the_time(addresses, pinned, Alpn::Join).await?).await?;
-    let failed = |reason: String| JoinError::Exchange { what: "the time", reason };
-    let request = Request::get("https://contact.invalid/join/v1/hello").body(Full::default());
-    let sent = contact.sender.send_request(request.map_err(|e| failed(e.to_string()))?);
-    let answer = tokio::time::timeout(EXCHANGE, sent).await.map_err(|_| failed("timed out".into()))?;
-    let answer = answer.map_err(|e| failed(e.to_string()))?;
-    let date = answer.headers().get(DATE).and_then(|date| date.to_str().ok());
-    let date = date.and_then(|date| jiff::fmt::rfc2822::parse(date).ok()).map(|date| date.timestamp().as_millisecond());
-    date.and_then(|date| u64::try_from(date).ok()).ok_or_else(|| failed("the answer has no date".into()))
+    let answer = contact.send("the time", Method::GET, "/join/v1/time", &()).await?;
+    let failed =
+        || JoinError::Exchange { what: "the time", reason: format!("status {} without a time", answer.status()) };
+    time_in(&answer).ok_or_else(failed)
+}
+
+/// Returns the time in the body of an answer. An earlier release does not have the route, so only its `Date` header is left.
+/// That header is less reliable: after a clock was set back, hyper repeats the later date until the clock reaches it.
+fn time_in(answer: &Response<Bytes>) -> Option<Millis> {
+    if answer.status() != StatusCode::NOT_FOUND {
+        return serde_json::from_slice::<Time>(answer.body()).ok().map(|time| time.now);
+    }
+
+    let date = jiff::fmt::rfc2822::parse(answer.headers().get(DATE)?.to_str().ok()?).ok()?;
+    u64::try_from(date.timestamp().as_millisecond()).ok()
 }
 
 /// Exchanges revocation lists with a member. This needs no client certificate, because each list is signed. Fails if the
@@ -382,6 +389,25 @@ impl Contact {
         body: &(impl Serialize + Sync),
     ) -> Result<T, JoinError> {
         let failed = |reason: String| JoinError::Exchange { what, reason };
+        let answer = self.send(what, method, path, body).await?;
+        if answer.status() == StatusCode::OK {
+            return serde_json::from_slice(answer.body()).map_err(|e| failed(e.to_string()));
+        }
+        match serde_json::from_slice::<JoinRefusal>(answer.body()) {
+            Ok(refusal) => Err(refusal.into()),
+            Err(_) => Err(failed(format!("status {}", answer.status()))),
+        }
+    }
+
+    /// Sends a request, and returns the whole answer, whatever its status.
+    async fn send(
+        &mut self,
+        what: &'static str,
+        method: Method,
+        path: &str,
+        body: &(impl Serialize + Sync),
+    ) -> Result<Response<Bytes>, JoinError> {
+        let failed = |reason: String| JoinError::Exchange { what, reason };
         let body = if method == Method::GET {
             Vec::new()
         } else {
@@ -395,18 +421,31 @@ impl Contact {
             .map_err(|e| failed(e.to_string()))?;
         let exchange = async {
             let response = self.sender.send_request(request).await.map_err(|e| failed(e.to_string()))?;
-            let status = response.status();
-            let body = Limited::new(response.into_body(), MAX_MESSAGE).collect().await;
-            Ok::<_, JoinError>((status, body.map_err(|e| failed(e.to_string()))?.to_bytes()))
+            let (head, body) = response.into_parts();
+            let body = Limited::new(body, MAX_MESSAGE).collect().await.map_err(|e| failed(e.to_string()))?;
+            Ok::<_, JoinError>(Response::from_parts(head, body.to_bytes()))
         };
-        let (status, body) =
-            tokio::time::timeout(EXCHANGE, exchange).await.map_err(|_| failed("timed out".into()))??;
-        if status == StatusCode::OK {
-            return serde_json::from_slice(&body).map_err(|e| failed(e.to_string()));
-        }
-        match serde_json::from_slice::<JoinRefusal>(&body) {
-            Ok(refusal) => Err(refusal.into()),
-            Err(_) => Err(failed(format!("status {status}"))),
-        }
+        tokio::time::timeout(EXCHANGE, exchange).await.map_err(|_| failed("timed out".into()))?
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn answer(status: StatusCode, body: &'static str) -> Response<Bytes> {
+        let answer = Response::builder().status(status).header(DATE, "Thu, 01 Jan 1970 01:00:00 GMT");
+        answer.body(Bytes::from(body)).unwrap()
+    }
+
+    #[test]
+    fn time_comes_from_the_body() {
+        assert_eq!(time_in(&answer(StatusCode::OK, r#"{"now":1234}"#)), Some(1234));
+        assert_eq!(time_in(&answer(StatusCode::SERVICE_UNAVAILABLE, "")), None);
+    }
+
+    #[test]
+    fn time_of_an_earlier_release_comes_from_the_date_header() {
+        assert_eq!(time_in(&answer(StatusCode::NOT_FOUND, "")), Some(3_600_000));
     }
 }

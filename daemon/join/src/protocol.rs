@@ -24,6 +24,13 @@ pub struct Hello {
     pub generation: u32,
 }
 
+/// The contact's clock.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Time {
+    /// Milliseconds since 1970.
+    pub now: u64,
+}
+
 /// Request for a challenge to the key with which the site will decrypt secrets.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]

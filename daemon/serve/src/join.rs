@@ -18,13 +18,13 @@ use verbund_api::ProblemKind;
 use verbund_identity::{Directive, SignatureVerifier as _, Statement, sha256};
 use verbund_join::protocol::{
     AdmissionStatus, Admitted, CHALLENGE_INFO, Challenge, ChallengeRequest, ExclusionRequest, Hello, JoinRefusal,
-    JoinRequest, MAX_MESSAGE, Member, Membership,
+    JoinRequest, MAX_MESSAGE, Member, Membership, Time,
 };
 use verbund_keys::AwsVerifier;
 use verbund_machine::State as Machine;
 use verbund_model::resource::{Admission, Der, Node, NodeStanding, SignedDirective, Site};
 use verbund_model::{Accepted, Command, Hash, NodeId, Outcome};
-use verbund_node::{NodeHandle, SubmitError, Submitted};
+use verbund_node::{Clock as _, NodeHandle, SubmitError, Submitted, SystemClock};
 
 use self::challenge::Challenges;
 use self::limiter::Limiter;
@@ -52,6 +52,7 @@ pub fn router(node: NodeHandle, genesis: Vec<u8>) -> Router {
     };
     Router::new()
         .route("/join/v1/hello", get(hello))
+        .route("/join/v1/time", get(time))
         .route("/join/v1/challenge", post(give_challenge))
         .route("/join/v1/request", post(request))
         .route("/join/v1/admissions/{hash}", get(admission))
@@ -107,6 +108,11 @@ async fn hello(
     let (state, _) = contact.node.read_stale();
     let federation = &state.federation().value;
     Ok(Json(Hello { federation: federation.id, name: federation.name.clone(), generation: federation.generation }))
+}
+
+/// Returns this node's clock. There is no rate limit, because a refusal would cost as much.
+async fn time() -> Json<Time> {
+    Json(Time { now: SystemClock.now() })
 }
 
 async fn give_challenge(

@@ -216,3 +216,13 @@ fn count(value: &Value, fits: &dyn Fn(&Value) -> bool) -> usize {
         _ => 0,
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn contact_sends_its_time_in_the_body() {
+    let federation = Federation::of(1, Settings::default()).await.unwrap();
+    let mut contact = Contact::of(&federation.sites[0]).await.unwrap();
+
+    let before = now();
+    let answered = contact.get("/join/v1/time").await.unwrap();
+    assert!(answered.body["now"].as_u64().is_some_and(|time| (before..=now()).contains(&time)), "{answered:?}");
+}
