@@ -9,6 +9,8 @@ pub mod submit;
 use std::borrow::Borrow;
 use std::collections::BTreeSet;
 
+use serde_json::json;
+use verbund_api::port::DirectiveView;
 use verbund_identity::Directive;
 use verbund_model::resource::{Action, Order, Proposal, RecordedDirective, SignedDirective};
 use verbund_model::view::{Kind, Resource};
@@ -75,4 +77,28 @@ pub fn is_carried_out(proposal: &Proposal, recorded: &[impl Borrow<Resource>]) -
 /// Returns the directives in the log, as far as the site knows them.
 pub async fn recorded(client: &Client) -> Vec<Resource> {
     client.list_stale(Kind::Directive).await.unwrap_or_default()
+}
+
+/// Returns the directives that are in force at the site, but are not among the `recorded` ones. They have the form of
+/// resources, with `status.recorded`.
+pub async fn unrecorded(client: &Client, recorded: &[Resource]) -> Result<Vec<Resource>, Failure> {
+    let is_missing = |view: &&DirectiveView| recorded.iter().all(|one| one.metadata.name != view.hash.to_string());
+    let resource = |view: &DirectiveView| {
+        let heard = verbund_texts::utc(view.heard);
+        let resource = json!({
+            "apiVersion": "verbund.de/v1",
+            "kind": Kind::Directive,
+            "metadata": { "name": view.hash, "resourceVersion": 0, "created": heard, "changed": heard },
+            "spec": { "number": view.number, "order": view.order },
+            "status": { "recorded": view.recorded },
+        });
+        serde_json::from_value(resource).map_err(|error| Failure::new(error.to_string()))
+    };
+    client.directives().await?.iter().filter(is_missing).map(resource).collect()
+}
+
+/// Describes a directive that is in force.
+#[must_use]
+pub fn state(is_recorded: bool) -> String {
+    if is_recorded { t!("directive-state-recorded") } else { t!("directive-state-unrecorded") }
 }

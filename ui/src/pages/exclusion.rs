@@ -3,18 +3,18 @@
 //! The next signers find a proposed exclusion in the federation ([`super::signing`]). Without a quorum, they pass it on as a
 //! file.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use verbund_api::port::WantedExclusion;
+use verbund_api::port::{DirectiveView, WantedExclusion};
 use verbund_client::failure::Failure;
 use verbund_client::sign_directive;
 use verbund_identity::Directive;
 use verbund_identity::directive::{from_file, to_file};
 use verbund_machine::Impact;
-use verbund_model::resource::{Der, Order, Organisation, Proposal, RecordedDirective, SignedDirective, Site};
+use verbund_model::resource::{Der, Millis, Order, Organisation, Proposal, RecordedDirective, SignedDirective, Site};
 use verbund_model::view::Kind;
-use verbund_model::{OrgName, SiteName};
+use verbund_model::{Hash, OrgName, SiteName};
 use verbund_operations::directive;
 use verbund_operations::directive::outlook::{Outlook, check, outlook};
 use verbund_operations::directive::proposed::{Audience, propose, same};
@@ -79,7 +79,10 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
         section(
             "past",
             t!("page-directives"),
-            vec![Block::Table(past(ui)), Block::Links(vec![Cell::link(t!("page-coordinators"), "/coordinators")])],
+            vec![
+                Block::Table(past(ui).await),
+                Block::Links(vec![Cell::link(t!("page-coordinators"), "/coordinators")]),
+            ],
         ),
     ];
     let waiting = crate::parts::status::urgent(&Waiting::read(&ui.live).await);
@@ -90,20 +93,38 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
     Page { title: t!("page-exclusion"), lead, sections, ..Page::default() }
 }
 
-/// Lists all earlier directives, the newest first.
-fn past(ui: &WebUi) -> Table {
-    let mut all = ui.live.typed::<RecordedDirective>(Kind::Directive);
-    all.sort_by_key(|one| std::cmp::Reverse(one.number));
-    let row = |one: &Rc<RecordedDirective>| {
-        let link = Cell::link(heading(&directive::act(&one.order)), path("/directives", &one.hash.to_string()));
-        vec![link, one.order.reason().into(), local(one.issued).into()]
+/// Lists all directives in force, the newest first.
+async fn past(ui: &WebUi) -> Table {
+    let row = |hash: Hash, order: &Order, issued: Millis, is_recorded: bool| -> Vec<Cell> {
+        let link = Cell::link(heading(&directive::act(order)), path("/directives", &hash.to_string()));
+        let state = Cell { tone: (!is_recorded).then_some(Tone::Warning), ..directive::state(is_recorded).into() };
+        vec![link, order.reason().into(), local(issued).into(), state]
     };
+
+    let mut all = BTreeMap::new();
+    for one in live_directives(ui).await {
+        all.insert((one.number, one.hash), row(one.hash, &one.order, one.issued, one.recorded));
+    }
+    for one in ui.live.typed::<RecordedDirective>(Kind::Directive) {
+        all.insert((one.number, one.hash), row(one.hash, &one.order, one.issued, true));
+    }
+
     Table {
         caption: t!("page-directives"),
-        head: vec![t!("column-action"), t!("column-reason"), t!("column-prepared")],
-        rows: all.iter().map(row).collect(),
+        head: vec![t!("column-action"), t!("column-reason"), t!("column-prepared"), t!("column-state")],
+        rows: all.into_values().rev().collect(),
         empty: t!("page-none"),
     }
+}
+
+/// Returns the directives that the site enforces, if it warns that the log lacks one. Otherwise the page need not wait
+/// for the site.
+async fn live_directives(ui: &WebUi) -> Vec<DirectiveView> {
+    let last = ui.live.last_status().filter(|_| !ui.live.is_old());
+    if !last.is_some_and(|last| last.status.warnings.iter().any(|warning| warning.name == "directive-unrecorded")) {
+        return Vec::new();
+    }
+    ui.client.directives().await.unwrap_or_default()
 }
 
 /// Prepares an exclusion and shows its consequences to the first signer.

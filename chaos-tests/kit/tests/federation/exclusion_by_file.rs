@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use verbund_kit::api::{Watch, Watched};
 use verbund_kit::peer::{Says, Vote, ask_for_vote, node_identity};
-use verbund_kit::{Federation, Settings, until_async};
+use verbund_kit::{Browser, Federation, Settings, Ui, until_async};
 use verbund_model::NodeId;
 use verbund_tls::LiveIdentity;
 
@@ -266,6 +266,16 @@ async fn exclusion_without_quorum_is_recorded_later() {
         votes(&federation, site, out, node).await.unwrap_err();
         assert!(!federation.is_connected(site, out).unwrap());
     }
+
+    let get = |site: &str| federation.cli.run(&["--context", site, "--stale", "get", "directives"]).unwrap();
+    for listed in ["s1", "s2"].map(get) {
+        assert!(listed.contains("in force, not recorded") && listed.contains("s3"), "{listed}");
+    }
+    let ui = Ui::start(&federation.cli, "s2").await.unwrap();
+    let page = Browser::open(&federation.cli, &ui).await.unwrap();
+    page.go("/exclusion").await.unwrap();
+    page.until("#past", "in force, not recorded").await.unwrap();
+
     federation.start(3).await.unwrap();
     let recorded = || async {
         let shown = federation.cli.json(&["--context", "s4", "--stale", "directive", "list"])?;
@@ -274,4 +284,6 @@ async fn exclusion_without_quorum_is_recorded_later() {
     };
     until_async("the log recording the directive automatically", TIMEOUT, recorded).await.unwrap();
     federation.reads(3, &theirs).await.unwrap_err();
+    let listed = federation.cli.run(&["--context", "s4", "--stale", "get", "directives"]).unwrap();
+    assert!(listed.matches("in force").count() == 1 && !listed.contains("not recorded"), "{listed}");
 }

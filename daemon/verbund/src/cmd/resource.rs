@@ -7,6 +7,7 @@ use verbund_identity::Precondition;
 use verbund_model::Command;
 use verbund_model::view::{Change as Happened, Kind, Resource};
 use verbund_operations::changes::change;
+use verbund_operations::directive::unrecorded;
 use verbund_operations::lists::Lists as _;
 use verbund_operations::order::statement;
 use verbund_operations::placing;
@@ -44,10 +45,28 @@ pub async fn get(app: &App, get: Get) -> Result<Exit, Failure> {
         (Some(name), false) => print_one(app, &client, get.kind, &name).await,
         (None, false) => {
             let mut read = client.list(get.kind).await?;
+            if get.kind == Kind::Directive {
+                add_unrecorded(app, &client, &mut read.value).await?;
+            }
             keep(&client, &mut read.value, &get.filter).await?;
             print_sorted(app, &client, get.kind, read, get.sort_by.as_deref()).await
         }
     }
+}
+
+/// Adds the directives that are in force without the log to a table. Output for programs contains only resources of
+/// the state, so these directives are mentioned beside it.
+async fn add_unrecorded(app: &App, client: &Client, directives: &mut Vec<Resource>) -> Result<(), Failure> {
+    let more = unrecorded(client, directives).await?;
+    if app.output.format() == Format::Table {
+        directives.extend(more);
+        return Ok(());
+    }
+
+    for one in more.iter().filter(|one| one.status["recorded"] == false) {
+        say(&t!("notice-directive-unrecorded", number = one.spec["number"].to_string()));
+    }
+    Ok(())
 }
 
 /// Joins the parts of a name: `db` of the workload `kfz` is the secret `kfz.db`, `anna` of `dataport` the user `dataport.anna`.
