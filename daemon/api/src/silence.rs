@@ -4,9 +4,11 @@
 //! The state keeps an agent's last report even after the agent, its site or the connection to it has failed. So the
 //! report only counts as long as the agent, the site and the connection all answer.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
-use verbund_model::SiteName;
-use verbund_model::resource::{Cluster, Millis};
+use verbund_model::resource::{Cluster, CopyRole, Millis, PlacedCopy};
+use verbund_model::{ClusterName, SiteName};
 
 use crate::status::{NodeStatus, SiteStatus, Status};
 
@@ -45,6 +47,12 @@ impl Silence {
             Self::SiteSilent { since } | Self::AgentSilent { since } => *since,
         }
     }
+}
+
+/// Returns true if a copy needs a lease to run, and its cluster is one of [`Status::without_lease`].
+#[must_use]
+pub fn lacks_lease(copy: &PlacedCopy, without_lease: &BTreeSet<ClusterName>) -> bool {
+    copy.role == CopyRole::Active && copy.generation > 0 && without_lease.contains(&copy.cluster)
 }
 
 impl Status {

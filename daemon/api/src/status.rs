@@ -7,12 +7,14 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use verbund_identity::Head;
 use verbund_model::resource::{CoordinatorLife, Land, Millis, Standing};
-use verbund_model::{FederationId, NodeId, OrgName, SiteName};
+use verbund_model::{ClusterName, FederationId, NodeId, OrgName, SiteName};
 
 use crate::language::Localised;
 
 /// How long before its expiry a coordinator's key is reported, in milliseconds.
 pub const EXPIRES_SOON: Millis = 60 * 24 * 60 * 60 * 1000;
+/// The alarm that a cluster has exclusive workloads, but holds no lease.
+pub const NO_LEASE: &str = "no-lease";
 
 /// Id, name and generation of the federation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -232,6 +234,13 @@ impl Status {
     pub fn without_delays(mut self) -> Self {
         self.sites.iter_mut().flat_map(|site| &mut site.nodes).for_each(|node| node.delay_us = None);
         self
+    }
+
+    /// Returns the clusters that have exclusive workloads, but hold no lease.
+    #[must_use]
+    pub fn without_lease(&self) -> BTreeSet<ClusterName> {
+        let alarms = self.alarms.iter().filter(|alarm| alarm.name == NO_LEASE);
+        alarms.filter_map(|alarm| alarm.subject.as_ref()?.strip_prefix("cluster ")?.parse().ok()).collect()
     }
 
     /// Returns the part that anybody may know.

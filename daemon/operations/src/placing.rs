@@ -55,6 +55,7 @@ pub fn state(copy: &PlacedCopy, silences: &Silences) -> String {
     match (copy.role, silences.of_cluster(&copy.cluster)) {
         (CopyRole::Stopping, _) => t!("copy-unconfirmed"),
         (_, Some(silence)) => t!("copy-unknown", why = silence::text(silence)),
+        (_, None) if silences.lacks_lease(copy) => t!("copy-no-lease"),
         (_, None) => phase(&copy.phase),
     }
 }

@@ -1,11 +1,11 @@
 //! Sites, clusters and copies that do not answer. Their last reports may be outdated.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use serde_json::{Value, json};
 use verbund_api::Status;
-use verbund_api::silence::Silence;
+use verbund_api::silence::{Silence, lacks_lease};
 use verbund_api::status::SiteStatus;
 use verbund_model::resource::{Cluster, CopyRole, Millis, PlacedCopy, Waiting};
 use verbund_model::view::{Kind, Resource};
@@ -20,6 +20,7 @@ use verbund_texts::{local, millis_of};
 /// Fields that are added to the status of resources in lists. They are not part of the state.
 const SILENCE: &str = "silence";
 const PLACEMENT: &str = "placement";
+const WITHOUT_LEASE: &str = "withoutLease";
 
 /// Returns when a lease was closed, if it is closed.
 #[must_use]
@@ -44,6 +45,7 @@ pub fn text(silence: &Silence) -> String {
 pub struct Silences {
     sites: BTreeMap<SiteName, Silence>,
     clusters: BTreeMap<ClusterName, Silence>,
+    without_lease: BTreeSet<ClusterName>,
 }
 
 impl Silences {
@@ -69,13 +71,23 @@ impl Silences {
         };
         let of_site = |site: &SiteStatus| Some((site.site.clone(), status.silence_of_site(&site.site)?));
         let sites = status.sites.iter().filter_map(of_site).collect();
-        Self { sites, clusters: clusters.iter().filter_map(of_cluster).collect() }
+        Self {
+            sites,
+            clusters: clusters.iter().filter_map(of_cluster).collect(),
+            without_lease: status.without_lease(),
+        }
     }
 
     /// Returns why the state of a cluster is unknown, if it is.
     #[must_use]
     pub fn of_cluster(&self, name: &ClusterName) -> Option<&Silence> {
         self.clusters.get(name)
+    }
+
+    /// Returns true if a copy must not run because its cluster holds no lease, whatever its agent last reported.
+    #[must_use]
+    pub fn lacks_lease(&self, copy: &PlacedCopy) -> bool {
+        lacks_lease(copy, &self.without_lease)
     }
 
     /// Adds the silence to the status of a resource. For a workload, it also adds where the workload runs.
@@ -89,10 +101,12 @@ impl Silences {
             Kind::Workload => placed.as_ref().and_then(|placed| self.copies(placed)),
             _ => None,
         };
+        let without_lease = self.copy_without_lease(placed.as_deref().unwrap_or(resource));
         let placed =
             placed.map(|placed| json!({ "copies": placed.status["copies"], "waiting": placed.status["waiting"] }));
         if let Value::Object(status) = &mut resource.status {
             status.extend(found.map(|found| (SILENCE.to_owned(), found)));
+            status.extend(without_lease.map(|cluster| (WITHOUT_LEASE.to_owned(), json!(cluster))));
             status.extend(placed.map(|placed| (PLACEMENT.to_owned(), placed)));
         }
     }
@@ -105,12 +119,19 @@ impl Silences {
         Some(silent.collect::<serde_json::Map<_, _>>()).filter(|silent| !silent.is_empty()).map(Value::Object)
     }
 
+    /// Returns the cluster of a placement's active copy, if that copy lacks its lease.
+    fn copy_without_lease(&self, placement: &Resource) -> Option<ClusterName> {
+        let copies: Vec<PlacedCopy> = serde_json::from_value(placement.status["copies"].clone()).ok()?;
+        copies.into_iter().find(|copy| self.lacks_lease(copy)).map(|copy| copy.cluster)
+    }
+
     /// Returns what [`Self::note`] has added to a workload or a placement.
     #[must_use]
     pub fn noted(resource: &Resource) -> Self {
         let noted = resource.status[SILENCE].as_object().into_iter().flatten();
         let clusters = noted.filter_map(|(cluster, noted)| Some((cluster.parse().ok()?, parse(noted)?))).collect();
-        Self { clusters, ..Self::default() }
+        let without_lease = resource.status[WITHOUT_LEASE].as_str().and_then(|cluster| cluster.parse().ok());
+        Self { clusters, without_lease: without_lease.into_iter().collect(), ..Self::default() }
     }
 }
 
@@ -173,6 +194,19 @@ mod tests {
         let (copies, waiting) = placed(&workload).unwrap();
         let line = crate::placing::told(&copies, waiting.as_ref(), &Silences::noted(&workload));
         assert!(line.contains("no report from the agent since") && !line.contains("ready"), "{line}");
+    }
+
+    #[test]
+    fn only_exclusive_copies_stop_without_a_lease() {
+        let silences = Silences { without_lease: ["nord-1".parse().unwrap()].into(), ..Silences::default() };
+        let state = |generation: u64| {
+            let copy = json!({ "cluster": "nord-1", "role": "active", "epoch": 1, "generation": generation, "since": 1,
+                "phase": "ready" });
+            let mut placement = resource(Kind::Placement, "kfz", json!({ "copies": [copy] }));
+            silences.note(&mut placement, |_| None);
+            crate::placing::state(&serde_json::from_value(copy).unwrap(), &Silences::noted(&placement))
+        };
+        assert_eq!((state(4), state(0)), (t!("copy-no-lease"), t!("phase-ready")));
     }
 
     #[test]

@@ -7,7 +7,7 @@ mod standbys;
 mod waiting;
 
 use serde::Serialize;
-use verbund_api::status::{Notice, Role, SiteStatus};
+use verbund_api::status::{NO_LEASE, Notice, Role, SiteStatus};
 use verbund_api::{Status, size};
 use verbund_model::view::Kind;
 use verbund_model::{KeyId, Phrase, SiteName};
@@ -63,7 +63,8 @@ pub fn elsewhere(here: &Status, others: &[Status]) -> Vec<Elsewhere> {
         known.is_none_or(|site| site.standing.is_member())
     };
     for other in others.iter().filter(takes_part) {
-        for alarm in &other.alarms {
+        // A site without a quorum does not learn that the workloads have moved.
+        for alarm in other.alarms.iter().filter(|alarm| other.quorum.held || alarm.name != NO_LEASE) {
             let same = |told: &Notice| {
                 let one = told.subject.is_some() && told.subject == alarm.subject;
                 told.name == alarm.name && (one || told.message == alarm.message)
@@ -350,6 +351,17 @@ mod tests {
         assert!(other.len() == 1 && other[0].site.to_string() == "west", "{other:?}");
         let issue = found[0].issue();
         assert!(issue.bad && issue.text.starts_with("sued: ") && issue.text.contains("full"), "{issue:?}");
+    }
+
+    #[test]
+    fn missing_lease_is_not_taken_from_a_site_without_a_quorum() {
+        let mut sued = status();
+        let message = verbund_texts::Localised::new("keine Lease", "no lease");
+        sued.alarms.push(Notice { name: NO_LEASE.to_owned(), since: 1, subject: None, message });
+        assert_eq!(elsewhere(&status(), std::slice::from_ref(&sued)).len(), 1);
+
+        sued.quorum.held = false;
+        assert!(elsewhere(&status(), &[sued]).is_empty());
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! The status of this daemon, as the API returns it.
 
 mod alarms;
+mod leases;
 mod quorum;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -132,6 +133,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
             .chain(given_up.iter().map(|(site, since)| removed(seen.node, site, *since)))
             .chain(seen.alarms.iter().map(|raised| with_place(raised, &seen, about)))
             .chain(seen.peers.iter().filter_map(disk_of_another))
+            .chain(leases::alarms(&state, &node.unheld_leases(), fresh, now))
             .chain(of_coordinators.alarms)
             .collect(),
     }

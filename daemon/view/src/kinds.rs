@@ -130,9 +130,14 @@ fn copies(placement: &Resource) -> String {
     let (shown, silences) = (copies.iter().filter(|copy| copy.role != CopyRole::Standby), Silences::noted(placement));
     listed(shown.map(|copy| match (copy.role, silences.of_cluster(&copy.cluster)) {
         (CopyRole::Stopping, _) => format!("{} ({})", copy.cluster, t!("copy-stopping")),
-        (_, Some(_)) => format!("{} ({})", copy.cluster, placing::state(copy, &silences)),
-        _ => copy.cluster.to_string(),
+        (_, None) if !silences.lacks_lease(copy) => copy.cluster.to_string(),
+        _ => format!("{} ({})", copy.cluster, placing::state(copy, &silences)),
     }))
+}
+
+/// Returns whether the log has recorded a directive. Only one that it lacks has the field.
+fn in_force(directive: &Resource) -> String {
+    verbund_operations::directive::state(directive.status["recorded"] != false)
 }
 
 /// Returns where a workload runs, and its status there if that was read, too.
@@ -461,7 +466,11 @@ fn columns(kind: Kind) -> &'static [Column] {
         ],
         Kind::SealingKey => &[column!("column-key": "/spec/key")],
         Kind::SealedSignature => &[column!("column-proposal": "/spec/draft"), column!("column-signer": "/spec/signer")],
-        Kind::Directive => &[column!("column-number": "/spec/number"), column!("column-order": "/spec/order", order)],
+        Kind::Directive => &[
+            column!("column-number": "/spec/number"),
+            column!("column-order": "/spec/order", order),
+            column!("column-state", in_force),
+        ],
         Kind::Timings => {
             &[column!("column-lease": "/spec/timings/lease"), column!("column-margin": "/spec/timings/margin")]
         }

@@ -11,6 +11,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::StreamExt as _;
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
 use verbund_identity::SignedHead;
@@ -24,7 +25,7 @@ use crate::consensus::raft::Raft;
 use crate::consensus::read::{ReadError, Reads};
 use crate::consensus::submit::{SubmitError, Submitted, Submitter};
 use crate::directives::DirectiveHandler;
-use crate::integrity::HeadTracker;
+use crate::integrity::{HeadTracker, Unheld};
 use crate::leases::{LeaseVoter, RenewalResult, Rounds, VoterStatements};
 use crate::local::Local;
 use crate::local::alarm::RaisedAlarm;
@@ -175,7 +176,15 @@ impl NodeHandle {
     /// Sends one renewal to every voter, and returns each answer as soon as it arrives.
     #[must_use]
     pub fn renew_each(&self, renewal: verbund_lease::Renewal) -> futures::stream::BoxStream<'static, RenewalResult> {
-        self.0.rounds.renew_each(renewal)
+        let mut count = self.0.head_tracker.held_leases.clone().count(&renewal);
+        let note = move |(_, said): &RenewalResult| said.iter().for_each(&mut count);
+        self.0.rounds.renew_each(renewal).inspect(note).boxed()
+    }
+
+    /// Returns the clusters that hold no lease, as the nodes of their sites have observed it in [`Self::renew_each`].
+    #[must_use]
+    pub fn unheld_leases(&self) -> std::collections::BTreeMap<verbund_model::ClusterName, Unheld> {
+        self.0.head_tracker.held_leases.unheld(&self.0.local.published.state())
     }
 
     /// Asks every voter to confirm a finding.

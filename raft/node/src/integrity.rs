@@ -5,7 +5,9 @@ mod active_sites;
 mod checkpoint;
 mod exchange;
 mod findings;
+mod held_leases;
 mod known;
+mod leader_contact;
 mod member_catch_up;
 pub(crate) mod service;
 mod witness;
@@ -26,10 +28,12 @@ use crate::local::proto;
 use crate::local::ring::{Ring, STEP};
 use crate::local::{HeadSigner, Local};
 use crate::peers::missed_members::last_change;
-use known::KnownHeads;
+use held_leases::HeldLeases;
+use known::{KnownHeads, LAG};
 use witness::Witness;
 
 pub(crate) use exchange::Exchange;
+pub use held_leases::Unheld;
 pub(crate) use member_catch_up::MemberCatchUp;
 
 /// The maximum number of heads that are read from one message.
@@ -80,6 +84,8 @@ pub(crate) struct HeadTracker {
     disk: Arc<DiskWatch>,
     witness: Witness,
     known_heads: Mutex<KnownHeads>,
+    started: Instant,
+    pub(crate) held_leases: Arc<HeldLeases>,
 }
 
 impl HeadTracker {
@@ -93,6 +99,8 @@ impl HeadTracker {
     ) -> Result<Self, StoreFailure> {
         let witness = Witness::open(store.tables().clone(), local.generation, settings.interval * KEEP)?;
         Ok(Self {
+            started: Instant::now(),
+            held_leases: Arc::new(HeldLeases::new(local.clone())),
             local,
             ring,
             directive_store,
@@ -193,6 +201,8 @@ impl HeadTracker {
             twice: None,
             low_disk,
             full_disk,
+            hears_no_leader: self.local.published.age().unwrap_or_else(|| self.started.elapsed()) >= LAG,
+            unheld: self.held_leases.report(),
         };
         #[cfg(feature = "tamper")]
         let message = self.tampered(message);
@@ -210,8 +220,10 @@ impl HeadTracker {
     /// Reads a peer's message, and compares its heads.
     pub(crate) fn take(&self, from: NodeId, message: &proto::HeadsMessage) {
         self.local.peer_clocks.note(from, message.clock);
+        self.held_leases.take(from, &message.unheld);
         let mut known_heads = self.known_heads();
         known_heads.heard.insert(from, (Instant::now(), message.members));
+        known_heads.leader_contact.note(from, message.hears_no_leader, Instant::now());
         if message.low_disk {
             let since = self.local.clock.now();
             known_heads.low_disks.entry(from).or_insert(LowDisk { since, full: false }).full = message.full_disk;
@@ -353,8 +365,8 @@ impl HeadTracker {
         heard.filter(|node| !known_heads.low_disks.contains_key(node)).collect()
     }
 
-    /// Returns the nodes that have missed an entry for seconds, according to their signed heads, and when this node
-    /// noticed it.
+    /// Returns the nodes that have missed an entry or have not heard the leader for seconds, and when this node noticed
+    /// it.
     pub(crate) fn lagging(&self) -> BTreeMap<NodeId, Millis> {
         self.known_heads().lagging.clone()
     }
@@ -364,8 +376,10 @@ impl HeadTracker {
         self.known_heads().forget_nodes(is_gone);
     }
 
-    fn note_lagging(&self) {
+    /// `leader` is the leader with which this node is in contact.
+    fn note_lagging(&self, leader: Option<NodeId>) {
         let (mut known_heads, now) = (self.known_heads(), Instant::now());
+        known_heads.leader_contact.follow(leader, now);
         let lagging: Vec<NodeId> =
             known_heads.heard.keys().filter(|node| known_heads.lags(node, now)).copied().collect();
         known_heads.lagging.retain(|node, _| lagging.contains(node));

@@ -41,7 +41,7 @@ pub use consensus::read::ReadError;
 pub use consensus::submit::{SubmitError, Submitted};
 pub use directive_store::HeldDirective;
 pub use directives::{AcceptedDirective, NotTaken};
-pub use integrity::{HeadSettings, LowDisk};
+pub use integrity::{HeadSettings, LowDisk, Unheld};
 pub use leases::{RenewalResult, VoterStatements};
 pub use local::HeadSigner;
 pub use local::alarm::{Alarm, KeptAlarms, Process, RaisedAlarm};

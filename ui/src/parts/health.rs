@@ -106,7 +106,7 @@ fn of(placement: Option<&Placement>, silences: &Silences) -> (Health, Option<Str
         let why = silences.of_cluster(&first.cluster).map(silence::text);
         return (if is_lost { Health::Down } else { Health::Unknown }, why);
     }
-    if active().all(|copy| matches!(copy.phase, CopyPhase::Failed { .. })) {
+    if active().all(|copy| matches!(copy.phase, CopyPhase::Failed { .. }) || silences.lacks_lease(copy)) {
         return (Health::Down, state(first));
     }
     let detail =

@@ -23,6 +23,7 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
         let (is_silent, state) = (silences.of_cluster(&copy.cluster).is_some(), placing::state(copy, &silences));
         let tone = match (copy.role, &copy.phase) {
             _ if is_silent => Some(Tone::Warning),
+            _ if silences.lacks_lease(copy) => Some(Tone::Bad),
             (CopyRole::Active, CopyPhase::Ready) => Some(Tone::Good),
             (CopyRole::Active, CopyPhase::Failed { .. }) => Some(Tone::Bad),
             (CopyRole::Active | CopyRole::Stopping, _) => Some(Tone::Warning),

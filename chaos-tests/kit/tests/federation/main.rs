@@ -13,6 +13,7 @@ mod forged_requests;
 mod joining;
 mod leaving;
 mod manual_program;
+mod missing_lease;
 mod ordering;
 mod page_decisions;
 mod page_faults;

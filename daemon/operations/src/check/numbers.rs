@@ -18,6 +18,7 @@ pub const NOTICES: &[(u16, &str)] = &[
     (516, "runs-twice"),
     (517, "coordinator-declared-lost"),
     (518, "site-excluded"),
+    (519, "no-lease"),
     (601, "no-leader"),
     (602, "clocks-differ"),
     (603, "directives-not-heard"),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use verbund_api::Status;
+use verbund_api::silence::lacks_lease;
 use verbund_machine::planner::EXCEPTION_APPROVALS;
 use verbund_machine::{Held, State};
 use verbund_model::resource::{ChangeKind, CopyPhase, CopyRole, EvidenceSubject, Incident, Millis, Placement};
@@ -38,6 +39,7 @@ fn is_silent(state: &State, status: &Status, cluster: &ClusterName) -> bool {
 
 fn clusters(page: &mut Page, state: &State, status: &Status) {
     let (mut ready, mut leased, mut measured) = (Vec::new(), Vec::new(), Vec::new());
+    let (without_lease, mut missing) = (status.without_lease(), Vec::new());
     for held in state.clusters() {
         let cluster = &held.value;
         if !state.site(&cluster.site).is_some_and(|site| site.value.standing.is_member()) {
@@ -48,6 +50,7 @@ fn clusters(page: &mut Page, state: &State, status: &Status) {
         let is_ready = seen.is_some_and(|seen| seen.ready) && !is_silent(state, status, &cluster.name);
         ready.push((labels.clone(), is_ready));
         measured.push((labels.clone(), seen.map_or(0, |seen| seen.measured / 1000)));
+        missing.push((labels.clone(), without_lease.contains(&cluster.name)));
         leased.push((labels, state.lease(&cluster.name).is_some_and(|lease| lease.value.open)));
     }
     page.gauges(
@@ -64,9 +67,15 @@ fn clusters(page: &mut Page, state: &State, status: &Status) {
     );
     page.gauges(
         "verbund_cluster_lease_open",
-        "1 if the cluster may run exclusive workloads. 0: its agent did not renew the lease in time, or never started; \
-         start the agent, and it gets the lease again.",
+        "1 if the log grants the cluster a lease for exclusive workloads. 0: its agent did not renew the lease in \
+         time, or never started; start the agent, and it gets the lease again.",
         leased,
+    );
+    page.gauges(
+        "verbund_cluster_lease_missing",
+        "1 if the cluster has exclusive workloads but holds no lease, even if its lease is open. These workloads must \
+         stop there. verbund status names them, and says what to do.",
+        missing,
     );
 }
 
@@ -86,15 +95,21 @@ fn standing(placement: Option<&Placement>, is_silent: impl Fn(&ClusterName) -> b
 fn workloads(page: &mut Page, state: &State, status: &Status) {
     let mut counts: BTreeMap<&str, u64> =
         ["placed", "waiting", "failed", "unknown", "nowhere"].map(|name| (name, 0)).into();
+    let without_lease = status.without_lease();
     for held in state.workloads().filter(|held| !held.value.deleting) {
         let placement = state.placement(&held.value.name).map(|held| &held.value);
-        *counts.entry(standing(placement, |cluster| is_silent(state, status, cluster))).or_default() += 1;
+        let mut copies = placement.into_iter().flat_map(|placement| &placement.copies);
+        let name = match standing(placement, |cluster| is_silent(state, status, cluster)) {
+            "placed" | "waiting" if copies.any(|copy| lacks_lease(copy, &without_lease)) => "failed",
+            name => name,
+        };
+        *counts.entry(name).or_default() += 1;
     }
     page.gauges(
         "verbund_workloads",
-        "Number of workloads by status. nowhere: no cluster is suitable. failed: a copy does not start. unknown: the \
-         clusters where it runs do not report. waiting: it runs, but a copy is missing or should run elsewhere. \
-         verbund why NAME shows what is missing, verbund logs NAME the output of its copies.",
+        "Number of workloads by status. nowhere: no cluster is suitable. failed: a copy does not start, or has no \
+         lease. unknown: the clusters where it runs do not report. waiting: it runs, but a copy is missing or should \
+         run elsewhere. verbund why NAME shows what is missing, verbund logs NAME the output of its copies.",
         counts.into_iter().map(|(name, count)| (vec![("state", name.to_owned())], count)),
     );
 }

@@ -322,6 +322,7 @@ fn notices() -> BTreeSet<String> {
         };
         names.extend(texts.filter(is_name).filter(|name| !NO_NOTICES.contains(name)).map(str::to_owned));
     }
+    names.insert(verbund_api::status::NO_LEASE.to_owned());
     names.extend([verbund_join::CA_ENDED, verbund_join::client::CLOCKS_DIFFER].map(str::to_owned));
     names
 }

@@ -38,8 +38,7 @@ pub struct PeerStatus {
     pub lag: Option<u64>,
     /// How far this node's clock is ahead of that node's clock, in milliseconds.
     pub clock_ahead: Option<i64>,
-    /// When this node noticed that the other one has missed entries for seconds, so it is not receiving the leader's
-    /// messages.
+    /// When this node noticed that the other one has missed entries or has not heard the leader for seconds.
     pub lags_since: Option<Millis>,
     /// The time since its last message, or `None` if there was none since this node started.
     pub heard: Option<Duration>,

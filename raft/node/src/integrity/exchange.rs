@@ -5,11 +5,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
+use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
 use tokio::sync::mpsc;
 use verbund_model::NodeId;
 
 use super::HeadTracker;
+use super::known::LAG;
 use crate::consensus::raft::Raft;
 use crate::local::Local;
 use crate::local::alarm::Alarm;
@@ -55,7 +57,8 @@ impl Exchange {
             }
             differing = self.with_all(turn, interval, &differing).await;
             self.head_tracker.judge();
-            self.head_tracker.note_lagging();
+            self.head_tracker.note_lagging(self.leader_in_contact());
+            self.head_tracker.held_leases.follow();
             let head_tracker = self.head_tracker.clone();
             let kept = tokio::task::spawn_blocking(move || {
                 // If the disk is full, a failed write would stop the node. Both are done later, when there is space.
@@ -77,6 +80,21 @@ impl Exchange {
                 self.local.raise(twice.alarm());
             }
         }
+    }
+
+    /// Returns the leader if this node has just heard it, or leads and has just heard a quorum. If the leader is gone,
+    /// this returns `None` well before the other nodes report that they do not hear it.
+    fn leader_in_contact(&self) -> Option<NodeId> {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let leader = NodeId(metrics.current_leader?);
+
+        let age = if leader == self.local.id {
+            metrics.last_quorum_acked.as_ref()?.elapsed()
+        } else {
+            self.local.published.age()?
+        };
+        (age < LAG / 2).then_some(leader)
     }
 
     /// Exchanges heads with all peers. `differing` are the peers whose receipts differed last time. Returns those whose

@@ -13,6 +13,7 @@ use verbund_model::resource::Millis;
 use super::LowDisk;
 use super::active_sites::ActiveSites;
 use super::findings::Findings;
+use super::leader_contact::LeaderContact;
 use crate::local::proto;
 use crate::local::ring::STEP;
 
@@ -27,7 +28,7 @@ const KNOWN: usize = 1024;
 const KNOWN_OF_EACH: usize = 16;
 /// A node that has missed an entry for this long is not receiving the leader's messages. On a slow link, an entry may
 /// take a second.
-const LAG: Duration = Duration::from_secs(5);
+pub(super) const LAG: Duration = Duration::from_secs(5);
 /// The number of exchanges in which a new head of this node is sent to all peers, not only to those whose turn it is.
 const NEWS: u8 = 3;
 
@@ -54,8 +55,9 @@ pub(super) struct KnownHeads {
     pub(super) low_disks: BTreeMap<NodeId, LowDisk>,
     /// The duration of the last exchanges with each node.
     pub(super) took: BTreeMap<NodeId, VecDeque<Duration>>,
-    /// The nodes that have missed an entry for seconds, and when this node noticed it, by its own clock.
+    /// The nodes that have not received the leader's messages for seconds, and when this node noticed it, by its own clock.
     pub(super) lagging: BTreeMap<NodeId, Millis>,
+    pub(super) leader_contact: LeaderContact,
     /// The newest index, and when it was reached.
     pub(super) newest: (u64, Instant),
     /// The index that this node had applied at each of its last exchanges.
@@ -93,6 +95,7 @@ impl KnownHeads {
             heard: BTreeMap::new(),
             low_disks: BTreeMap::new(),
             lagging: BTreeMap::new(),
+            leader_contact: LeaderContact::default(),
             took: BTreeMap::new(),
             newest: (0, Instant::now()),
             applied: VecDeque::new(),
@@ -117,10 +120,12 @@ impl KnownHeads {
         }
     }
 
-    /// Returns true if a node still lacks an entry that this one applied at least [`LAG`] ago.
+    /// Returns true if a node still lacks an entry that this one applied at least [`LAG`] ago, or has not heard the
+    /// leader for that long.
     pub(super) fn lags(&self, node: &NodeId, now: Instant) -> bool {
         let old = self.applied.front().filter(|(at, _)| now.duration_since(*at) >= LAG);
         old.zip(self.seen.newest(node)).is_some_and(|((_, index), signed)| signed < *index)
+            || self.leader_contact.misses_leader(node)
     }
 
     /// Remembers a head's bytes. If there are too many, all of them are forgotten.

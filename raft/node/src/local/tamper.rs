@@ -49,6 +49,7 @@ struct Plan {
     two_heads: bool,
     silent_about_directives: bool,
     hides_members: bool,
+    ignores_leader: bool,
     known_format: u32,
     snapshot_delay: u64,
     /// The number of messages after which each snapshot transfer breaks, and the offsets at which transfers began.
@@ -189,6 +190,15 @@ impl Tamper {
         while self.plan().silent_about_directives {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
+    }
+
+    /// Makes this node end the leader's calls without reading them, as if the link were broken in that direction.
+    pub fn ignore_leader(&self, ignores: bool) {
+        self.plan().ignores_leader = ignores;
+    }
+
+    pub(crate) fn ignores_leader(&self) -> bool {
+        self.plan().ignores_leader
     }
 
     /// Makes this node refuse to list the members for nodes that were offline.

@@ -243,6 +243,27 @@ async fn restarted_voter_still_refuses_an_ended_lease() {
     assert!(refused, "the refusal must survive the restart");
 }
 
+/// The state does not show this: the lease stays open, and the agent keeps asking.
+#[tokio::test(flavor = "multi_thread")]
+async fn every_node_knows_whether_a_lease_is_held() {
+    let (cluster, _, agent) = with_lease().await;
+    let granted = agent.renewal(1, 1);
+    let refused = Renewal { incarnation: Incarnation(0), ..granted.clone() };
+    let renew_until = async |renewal: &Renewal, wanted: Option<bool>| {
+        let asks = |running: &Running| running.node.unheld_leases().get(&renewal.cluster).map(|unheld| unheld.asks);
+        while !cluster.all().all(|running| asks(running) == wanted) {
+            futures::StreamExt::count(cluster.node(0).renew_each(renewal.clone())).await;
+            tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+        }
+    };
+
+    tokio::time::timeout(TIMEOUT, renew_until(&refused, Some(true))).await.expect("all must report the refusals");
+    tokio::time::timeout(TIMEOUT, renew_until(&granted, None)).await.expect("grants must end the report");
+
+    let is_silent = |running: &Running| running.node.unheld_leases().get(&granted.cluster).is_some_and(|one| !one.asks);
+    until("all report that the agent no longer asks", || cluster.all().all(is_silent)).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn site_cannot_renew_another_sites_lease() {
     let (cluster, _, agent) = with_lease().await;

@@ -601,6 +601,25 @@ async fn all_nodes_report_a_lagging_voter() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn voter_that_misses_heartbeats_lags_without_a_write() {
+    let cluster = Cluster::of(3).await;
+    let deaf = cluster.follower().await;
+    cluster.until_equal().await;
+    let lagging = |by: usize| -> Vec<NodeId> {
+        let peers = cluster.node(by).status().peers;
+        peers.iter().filter(|peer| peer.lags_since.is_some()).map(|peer| peer.node).collect()
+    };
+    let others = || (0..3).filter(|node| *node != deaf);
+
+    cluster.node(deaf).tamper().ignore_leader(true);
+    let id = cluster.running(deaf).id;
+    until("the other nodes report only this voter", || others().all(|by| lagging(by) == [id])).await;
+
+    cluster.node(deaf).tamper().ignore_leader(false);
+    until("no node reports a voter", || (0..3).all(|by| lagging(by).is_empty())).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn concurrent_clients_at_all_nodes_succeed() {
     let cluster = std::sync::Arc::new(Cluster::of(3).await);
     let tasks = (0..3).flat_map(|node| (0..20).map(move |writer| (node, writer)));

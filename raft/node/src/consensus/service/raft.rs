@@ -151,6 +151,10 @@ impl Feeding {
                 }));
             }
             let Some(request) = self.incoming.next().await else { return Ok(None) };
+            #[cfg(feature = "tamper")]
+            if self.intake.local.tamper.ignores_leader() {
+                return Err(Status::unavailable("a test ignores the leader"));
+            }
             // A broken connection ends the stream without an error.
             let Ok(request) = request else { return Ok(None) };
             let request = wire::read_append(&request).map_err(|e| malformed(&e))?;

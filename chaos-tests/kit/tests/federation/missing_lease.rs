@@ -1,0 +1,81 @@
+//! Status, lists, page and metrics report a cluster that has an exclusive workload, but holds no lease.
+
+use anyhow::{Result, ensure};
+use verbund_kit::{Browser, Federation, Ui, Workload, metrics, until_async};
+use verbund_model::resource::{FailoverAuthority, FenceLevel, Mode};
+
+use crate::site_loss::{BOUND, federation};
+
+/// Returns a federation in which `kfz` runs at s1-1, and stays there until a person moves it.
+async fn with_exclusive_workload() -> Federation {
+    let (federation, operator) = federation().await;
+    let kfz = Workload::new("kfz", Mode::Exclusive { fence: FenceLevel::Guard }).unwrap();
+    operator.settle_at(&federation, 0, &[kfz.moved_by(FailoverAuthority::Manual, 0)]).await.unwrap();
+    federation
+}
+
+/// Waits until status and metrics of a site report the alarm with this remedy. With `None`, waits until they do not.
+async fn expect_alarm(federation: &Federation, site: usize, remedy: Option<&str>) {
+    let site = &federation.sites[site];
+    let look = || async {
+        let said = federation.cli.say(&["--context", &site.name, "status"])?;
+        let text = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
+        if let Some(remedy) = remedy {
+            let parts = ["no-lease cluster s1-1", "its exclusive workload kfz", remedy];
+            ensure!(said.code == 3 && parts.iter().all(|part| text.contains(part)), "{said:?}");
+        } else {
+            ensure!(said.code != 3 && !text.contains("no-lease"), "{said:?}");
+        }
+
+        let missing = metrics::value(&metrics::read(site.metrics_port).await?, "verbund_cluster_lease_missing");
+        ensure!(missing == Some(f64::from(u8::from(remedy.is_some()))), "the metric is {missing:?}");
+        Ok(())
+    };
+    let found = until_async(&format!("{remedy:?} at {}", site.name), BOUND, look).await;
+    found.unwrap_or_else(|error| panic!("{error:#}\n{}", federation.logs()));
+}
+
+fn placements(federation: &Federation) -> Result<String> {
+    federation.cli.run(&["--context", "s1", "--stale", "get", "placements"])
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn paused_agent_raises_the_alarm_at_every_site() {
+    let mut federation = with_exclusive_workload().await;
+    expect_alarm(&federation, 1, None).await;
+
+    federation.sites[0].clusters[0].freeze().unwrap();
+    for site in 0..3 {
+        expect_alarm(&federation, site, Some("Its agent does not renew the lease")).await;
+    }
+
+    let ui = Ui::start(&federation.cli, "s2").await.unwrap();
+    let page = Browser::open(&federation.cli, &ui).await.unwrap();
+    page.until("#frame-lead", "The cluster s1-1 holds no lease").await.unwrap();
+
+    federation.sites[0].clusters[0].thaw().unwrap();
+    for site in 0..3 {
+        expect_alarm(&federation, site, None).await;
+    }
+}
+
+/// Without a quorum, nobody closes the lease, and the state says that the copy is ready.
+#[tokio::test(flavor = "multi_thread")]
+async fn open_lease_without_grants_raises_the_alarm() {
+    let mut federation = with_exclusive_workload().await;
+    assert!(!placements(&federation).unwrap().contains("no lease"));
+
+    for site in [1, 2] {
+        federation.sites[site].kill().unwrap();
+    }
+    expect_alarm(&federation, 0, Some("no majority of voters grants")).await;
+    let lease = federation.cli.json(&["--context", "s1", "--stale", "get", "leases", "s1-1"]).unwrap();
+    assert_eq!(lease["status"]["open"], true, "VOID: the lease was closed");
+    let listed = placements(&federation).unwrap();
+    assert!(listed.contains("s1-1 (must stop: the cluster holds no lease)"), "{listed}");
+
+    for site in [1, 2] {
+        federation.start(site).await.unwrap();
+    }
+    expect_alarm(&federation, 0, None).await;
+}
