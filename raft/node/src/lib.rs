@@ -18,6 +18,7 @@
 //! | `directives` | accepting, enforcing and spreading directives, without the log (architecture/exclusion.md) |
 //! | `api` | [`NodeHandle`] |
 //! | `supervisor` | builds all parts, starts and stops them |
+//! | `fuzzing` | the readers of peer messages, for fuzz targets; only with the feature of that name |
 //!
 //! **Never in this crate**: permissions, which are checked when an entry is applied; private keys; a clock that could
 //! influence applied entries; an answer to a peer before its certificate, standing and sender were compared.
@@ -26,6 +27,8 @@ mod api;
 mod consensus;
 mod directive_store;
 mod directives;
+#[cfg(feature = "fuzzing")]
+pub mod fuzzing;
 mod integrity;
 mod leases;
 mod local;
