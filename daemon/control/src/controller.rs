@@ -6,14 +6,15 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tokio::time::Instant;
+use verbund_lease::Voters;
 use verbund_machine::State;
 use verbund_model::Command;
-use verbund_model::resource::VoterFinding;
+use verbund_model::resource::{MembershipId, SignedFinding, VoterFinding};
 use verbund_model::view::Kind;
 
 use crate::port::{Port, Said};
 use crate::search::Search;
-use crate::tasks::{LocalObservations, Task, coordinators, ended_suspensions, tasks};
+use crate::tasks::{LocalObservations, Task, coordinators, ended_suspensions, lease_facts, tasks};
 
 /// Interval between two rounds. An exclusive workload that waits for its lease to end has to wait for the next round, too.
 const ROUND_INTERVAL: Duration = Duration::from_millis(50);
@@ -163,17 +164,32 @@ impl<P: Port> Controller<P> {
             );
             return self.port.say(Command::SubmitVerdict { finding: finding.clone(), statements }).await;
         }
-        // A voter that permanently refuses this generation can no longer grant it, although the holder still runs. So open the
-        // next generation. Otherwise, single failures would gradually exclude all voters (lease.md 14).
-        if let (VoterFinding::LeaseEnded { cluster, generation }, Some(refusal)) =
-            (finding, statements.into_iter().next())
-            && observations.lives(cluster)
-        {
-            let (cluster, generation) = (cluster.clone(), generation + 1);
-            return self.port.say(Command::OpenLease { cluster, generation, refusal: Some(refusal) }).await;
-        }
-        Err(Said::Failed("too few voters agree".to_owned()))
+
+        let replace = replacement(&self.port.state(), observations, finding, statements);
+        self.port.say(replace.ok_or_else(|| Said::Failed("too few voters agree".to_owned()))?).await
     }
+}
+
+/// Returns the command that replaces a generation which a voter refuses although its holder still runs. Otherwise, single failures
+/// would gradually exclude all voters (lease.md 14).
+fn replacement(
+    state: &State,
+    observations: &LocalObservations,
+    finding: &VoterFinding,
+    statements: Vec<SignedFinding>,
+) -> Option<Command> {
+    let VoterFinding::LeaseEnded { cluster, generation } = finding else { return None };
+    let (membership, id) = state.membership();
+    let voters = Voters::new(membership.configs.clone());
+    if !lease_facts(state, observations, &state.cluster(cluster)?.value, &voters).may_open() {
+        return None;
+    }
+
+    let in_force = MembershipId { term: id.term, node: id.node, index: id.index };
+    let refusal =
+        statements.into_iter().find(|signed| signed.membership == in_force && voters.contains(signed.node))?;
+    tracing::info!(%cluster, generation, voter = %refusal.node, "a voter refuses a lease generation; opening the next one");
+    Some(Command::OpenLease { cluster: cluster.clone(), generation: generation + 1, refusal: Some(refusal) })
 }
 
 /// Plans the remaining workloads of verdicts, one batch after the other. Never ends.

@@ -2,13 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use verbund_lease::{Standing, Terms};
+use verbund_lease::{ExpiryReport, Generation, LeaseFacts, LeaseStep, Standing, Strictness, Terms, Voters};
 use verbund_machine::State;
-use verbund_model::resource::{Millis, SignedDirective, VoterFinding};
-use verbund_model::{ClusterName, Hash, KeyId, SiteName, SuspensionName, WorkloadName};
-
-/// An agent counts as alive for this long after it asked for its lease, in milliseconds.
-const LIVES: u64 = 3_000;
+use verbund_model::resource::{Cluster, Millis, SignedDirective, VoterFinding};
+use verbund_model::{ClusterName, Hash, KeyId, NodeId, SiteName, SuspensionName, WorkloadName};
 
 /// Observations of this node itself, in addition to the state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -17,15 +14,10 @@ pub struct LocalObservations {
     pub standings: BTreeMap<SiteName, Standing>,
     /// Time since the agent of each cluster last asked this node for its lease, in milliseconds.
     pub asked: BTreeMap<ClusterName, u64>,
+    /// The voters' reports of leases that they refuse or have not granted for some time.
+    pub reports: BTreeMap<NodeId, ExpiryReport>,
     /// Directives that are in effect here and that the log can record now, by their hash.
     pub directives: BTreeMap<Hash, SignedDirective>,
-}
-
-impl LocalObservations {
-    #[must_use]
-    pub fn lives(&self, cluster: &ClusterName) -> bool {
-        self.asked.get(cluster).is_some_and(|age| *age <= LIVES)
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -86,8 +78,7 @@ fn sites<'a>(state: &'a State, observations: &'a LocalObservations) -> impl Iter
     })
 }
 
-/// Returns L + m in milliseconds. A voter never states earlier than that that a lease has ended. Asking too early only costs a
-/// round of messages.
+/// Returns L + m in milliseconds. A voter never states earlier than that that a lease has ended.
 fn hold(state: &State) -> u64 {
     let held = state.timings();
     let (hold, hold_before) = (Terms::now(&held.value).hold(), Terms::before(&held.value).hold());
@@ -95,25 +86,35 @@ fn hold(state: &State) -> u64 {
     if live { hold.max(hold_before) } else { hold }
 }
 
-/// Returns questions about leases that no agent holds any longer, and new leases for clusters whose agents ask for one.
+/// Returns questions about leases that voters no longer grant, and new leases for clusters whose agents ask for one.
 fn leases<'a>(state: &'a State, observations: &'a LocalObservations) -> impl Iterator<Item = Task> + 'a {
-    let hold = hold(state);
+    let voters = Voters::new(state.membership().0.configs.clone());
     state.clusters().filter_map(move |cluster| {
-        let name = &cluster.value.name;
-        let lease = state.lease(name).map(|lease| (lease.value.generation, lease.value.open));
-        match lease {
-            Some((generation, true)) => {
-                // This node may have started only now, so it may have missed requests. The voters know when they last answered.
-                let excluded = state.is_excluded_site(&cluster.value.site);
-                let silent = excluded || observations.asked.get(name).is_none_or(|age| *age >= hold);
-                silent.then(|| Task::Ask(VoterFinding::LeaseEnded { cluster: name.clone(), generation }))
-            }
-            closed => {
-                let generation = closed.map_or(0, |(generation, _)| generation) + 1;
-                let site = &cluster.value.site;
-                let may = !state.is_lost(site) && !state.is_excluded_site(site) && observations.lives(name);
-                may.then(|| Task::Open { cluster: name.clone(), generation })
-            }
-        }
+        let step = lease_facts(state, observations, &cluster.value, &voters).step()?;
+        let cluster = cluster.value.name.clone();
+        Some(match step {
+            LeaseStep::Open(Generation(generation)) => Task::Open { cluster, generation },
+            LeaseStep::AskEnded(Generation(generation)) => Task::Ask(VoterFinding::LeaseEnded { cluster, generation }),
+        })
     })
+}
+
+pub(crate) fn lease_facts<'a>(
+    state: &State,
+    observations: &'a LocalObservations,
+    cluster: &'a Cluster,
+    voters: &'a Voters,
+) -> LeaseFacts<'a> {
+    let lease = state.lease(&cluster.name).map(|lease| &lease.value);
+    LeaseFacts {
+        cluster: &cluster.name,
+        generation: Generation(lease.map_or(0, |lease| lease.generation)),
+        open: lease.is_some_and(|lease| lease.open),
+        hold: hold(state),
+        site_present: !state.is_lost(&cluster.site) && !state.is_excluded_site(&cluster.site),
+        asked: observations.asked.get(&cluster.name).copied(),
+        voters,
+        strictness: if state.timings().value.timings.one_liar { Strictness::OneLiar } else { Strictness::Majority },
+        reports: &observations.reports,
+    }
 }

@@ -9,6 +9,8 @@ mod country;
 #[path = "../../../raft/machine/tests/rules/federation.rs"]
 #[allow(dead_code)]
 mod federation;
+#[path = "due/leases.rs"]
+mod leases;
 #[path = "../../../raft/machine/tests/rules/support/mod.rs"]
 mod support;
 

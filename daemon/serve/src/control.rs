@@ -34,7 +34,8 @@ impl Port for ControlPort {
 
     async fn observations(&self) -> LocalObservations {
         let directives = directives::recordable(&self.node, &AwsVerifier);
-        LocalObservations { standings: self.node.standings().await, asked: self.node.asked().await, directives }
+        let (standings, asked) = (self.node.standings().await, self.node.asked().await);
+        LocalObservations { standings, asked, reports: self.node.expiry_reports().await, directives }
     }
 
     async fn find(&self, finding: &VoterFinding) -> Vec<SignedFinding> {

@@ -96,7 +96,12 @@ impl Holder {
             self.check_incarnation(granted.incarnation)?;
         }
         let generation = desired.lease.map(|granted| granted.generation);
-        self.lease = self.lease.filter(|(held, _)| Some(*held) == generation);
+        // The lease continues in the generation that replaces its own, so that nothing stops (rule 14). Each voter that granted it
+        // sees the opening only afterwards, and waits L + m from then on (rule 6).
+        let continues = |(held, until): (Generation, Tick)| {
+            generation.filter(|open| matches!(open.0.checked_sub(held.0), Some(0 | 1))).map(|open| (open, until))
+        };
+        self.lease = self.lease.and_then(continues);
         self.sent.retain(|_, sent| Some(sent.generation) == generation);
         self.known = Some((desired.index, desired.lease));
         Ok(())

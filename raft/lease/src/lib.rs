@@ -30,9 +30,10 @@
 //! | 11 | a receipt is signed only when every grant has ended, or the kubelet confirmed that the pods are gone | [`GuardDesk::may_sign_receipt`] |
 //! | 12 | renewals name L. A lower L takes effect after L + m of the old one | [`Terms`], [`Voter::observe`] |
 //! | 13 | a node that may have lost its refusals neither answers nor signs | [`Memory::Lost`] |
+//! | 14 | the leader closes a generation that enough voters no longer grant, and replaces one that any voter refuses. The holder keeps its lease across the replacement | [`LeaseFacts::step`], [`Voter::expiries`], [`Holder::adopt`] |
 //!
-//! Rule 14 is about changes to the log, and is kept outside of this crate: no voter is replaced while a verdict is pending, and a
-//! holder that still runs gets the next generation.
+//! Rules 1 to 13 prevent two active copies. Rule 14 ensures that one runs again. Its other half is in `verbund-machine`: no voter
+//! is replaced while a verdict is pending.
 //!
 //! **Time** is a [`Tick`]: milliseconds of the caller's `CLOCK_BOOTTIME`, which also counts while the machine is suspended.
 //! Ticks never travel between machines. Durations do, and the receiver counts them from the moment at which it sent its
@@ -46,6 +47,7 @@ mod desired;
 mod desk;
 mod guard;
 mod holder;
+mod leader;
 mod liveness;
 mod membership;
 mod number;
@@ -60,6 +62,7 @@ pub use desired::{Desired, Granted, Read};
 pub use desk::{Denied, Gone, GuardDesk, NotYet, Stopped};
 pub use guard::{Advice, Guard, GuardError};
 pub use holder::{AdoptError, AnswerError, Holder, NoLease, RenewError};
+pub use leader::{Expiry, ExpiryReport, LeaseFacts, LeaseStep, RECENT, is_current_request};
 pub use liveness::{Liveness, LivenessSettings, RESTART, Standing, Start};
 pub use membership::Voters;
 pub use number::{Epoch, Generation, Incarnation, Nonce};

@@ -46,7 +46,14 @@ pub struct Start {
 /// The status of a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Standing {
+    /// The site's heartbeats have arrived without a gap for long enough. Only this status ends a loss.
     Reachable,
+    /// The site is not silent, but too few heartbeats prove that it runs. For example, this node has just started or was paused, the
+    /// settings have changed, or the site's daemon restarts.
+    Presumed {
+        /// When it will be reachable, if there is no gap. `None` while no heartbeats arrive.
+        until: Option<Tick>,
+    },
     /// The site does not send heartbeats.
     Silent {
         /// The time of the last heartbeat.
@@ -63,9 +70,9 @@ pub enum Standing {
 ///
 /// A site is unreachable after `silence` without a heartbeat. It has returned once it has sent heartbeats without a gap for
 /// `steady`. Repeated losses lengthen that time, so a flapping site stays lost. After a pause of its own process, the failure
-/// detector reports no site as lost.
+/// detector reports no site as lost. Only heartbeats that arrived count for a return: time alone never brings a site back.
 ///
-/// A daemon may announce that it restarts. Its site then stays reachable for at most `restart`, by this node's clock. Each start
+/// A daemon may announce that it restarts. Its site then does not count as silent for at most `restart`, by this node's clock. Each start
 /// may announce this once, and again only after the daemon was back for `steady`. An announcement has no effect if the site is
 /// already lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,9 +84,10 @@ pub struct Liveness {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Record {
-    /// The time of the last heartbeat.
+    /// Silence counts from this time: the last heartbeat, or a later time before which this node may have missed some.
     heard: Tick,
-    lost: Option<Loss>,
+    run: Option<Run>,
+    lost: bool,
     /// The number of losses that are remembered, and when the site last returned.
     losses: u32,
     returned: Tick,
@@ -96,11 +104,11 @@ struct Away {
     until: Tick,
 }
 
-/// A loss from which the site has not yet returned.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Loss {
-    /// Heartbeats have arrived without a gap since then.
-    steady_since: Tick,
+/// Heartbeats that arrived without a gap of `silence`, up to now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Run {
+    first: Tick,
+    last: Tick,
 }
 
 impl Liveness {
@@ -113,11 +121,7 @@ impl Liveness {
     /// Records a heartbeat of `site`, received now.
     pub fn heard(&mut self, site: &SiteName, now: Tick) {
         self.look(now);
-        let settings = self.settings;
-        match self.sites.get_mut(site) {
-            Some(record) => record.heard(now, &settings),
-            None => self.expect(site, now),
-        }
+        self.sites.entry(site.clone()).or_insert(Record::new(now)).heard(now, &self.settings);
     }
 
     /// Records a heartbeat from one start of a daemon. A new start ends the wait for its announced restart.
@@ -137,7 +141,7 @@ impl Liveness {
         self.heard_from(site, start, now);
         let most = self.settings.restart;
         if let Some(record) = self.sites.get_mut(site)
-            && record.lost.is_none()
+            && !record.lost
             && record.away.is_none()
             && now >= record.may_leave
         {
@@ -164,12 +168,15 @@ impl Liveness {
         self.sites.is_empty()
     }
 
-    /// Changes the settings. Forgets losses, but not announced restarts.
+    /// Changes the settings. Forgets losses, but neither heartbeats nor announced restarts.
     pub fn follow(&mut self, settings: LivenessSettings, now: Tick) {
         if settings != self.settings {
+            // A gap under the old settings stays a gap.
+            self.look(now);
             self.settings = settings;
             for record in self.sites.values_mut() {
-                *record = Record { away: record.away.take(), may_leave: record.may_leave, ..Record::new(now) };
+                record.start_over(now);
+                record.losses = 0;
             }
         }
     }
@@ -198,7 +205,7 @@ impl Liveness {
     /// [`Liveness::look`] was not called recently.
     #[must_use]
     pub fn unreachable(&self, site: &SiteName, now: Tick) -> bool {
-        !matches!(self.standing(site, now), None | Some(Standing::Reachable))
+        matches!(self.standing(site, now), Some(Standing::Silent { .. } | Standing::Returning { .. }))
     }
 
     /// Returns the status of `site`. `None` if it is unknown, or if [`Liveness::look`] was not called recently.
@@ -209,19 +216,19 @@ impl Liveness {
         }
         let mut record = self.sites.get(site)?.clone();
         record.update(now, &self.settings);
-        Some(match &record.lost {
-            None => Standing::Reachable,
-            Some(_) if record.silent(now, &self.settings) => Standing::Silent { since: record.heard },
-            Some(loss) => {
-                Standing::Returning { until: loss.steady_since.saturating_add(record.time_to_return(&self.settings)) }
-            }
+        let until = record.run.map(|run| run.first.saturating_add(record.time_to_return(&self.settings)));
+        Some(match (record.lost, until) {
+            (false, _) if record.is_steady(&self.settings) => Standing::Reachable,
+            (false, until) => Standing::Presumed { until },
+            (true, Some(until)) => Standing::Returning { until },
+            (true, None) => Standing::Silent { since: record.heard },
         })
     }
 }
 
 impl Record {
     const fn new(now: Tick) -> Self {
-        Self { heard: now, lost: None, losses: 0, returned: now, away: None, may_leave: 0 }
+        Self { heard: now, run: None, lost: false, losses: 0, returned: now, away: None, may_leave: 0 }
     }
 
     fn silent(&self, now: Tick, settings: &LivenessSettings) -> bool {
@@ -231,43 +238,44 @@ impl Record {
 
     /// Returns how long the site must send heartbeats without a gap before it has returned.
     fn time_to_return(&self, settings: &LivenessSettings) -> u64 {
-        let doubled = settings.steady.saturating_mul(1 << self.losses.saturating_sub(1).min(32));
+        let repeated = if self.lost { self.losses.saturating_sub(1) } else { 0 };
+        let doubled = settings.steady.saturating_mul(1 << repeated.min(32));
         doubled.min(settings.steady_max.max(settings.steady))
+    }
+
+    fn is_steady(&self, settings: &LivenessSettings) -> bool {
+        self.run.is_some_and(|run| run.last.saturating_sub(run.first) >= self.time_to_return(settings))
     }
 
     fn update(&mut self, now: Tick, settings: &LivenessSettings) {
         if let Some(away) = self.away.take_if(|away| now >= away.until) {
             self.may_leave = away.until.saturating_add(settings.steady);
         }
-        if self.silent(now, settings) {
-            if self.lost.is_none() {
-                let forgotten = now.saturating_sub(self.returned) > settings.memory;
-                self.losses = if forgotten { 1 } else { self.losses.saturating_add(1) };
-                self.lost = Some(Loss { steady_since: now });
-            }
-            return;
-        }
-        let steady = |loss: &Loss| now.saturating_sub(loss.steady_since) >= self.time_to_return(settings);
-        if self.lost.as_ref().is_some_and(steady) {
-            self.lost = None;
-            self.returned = now;
+        self.run = self.run.filter(|run| now.saturating_sub(run.last) < settings.silence);
+
+        if !self.lost && self.silent(now, settings) {
+            let forgotten = now.saturating_sub(self.returned) > settings.memory;
+            self.losses = if forgotten { 1 } else { self.losses.saturating_add(1) };
+            self.lost = true;
         }
     }
 
     fn heard(&mut self, now: Tick, settings: &LivenessSettings) {
         self.update(now, settings);
-        if let Some(loss) = self.lost.as_mut()
-            && now.saturating_sub(self.heard) >= settings.silence
-        {
-            loss.steady_since = now;
-        }
         self.heard = self.heard.max(now);
+        let run = self.run.get_or_insert(Run { first: now, last: now });
+        run.last = run.last.max(now);
+
+        if self.lost && self.is_steady(settings) {
+            self.lost = false;
+            self.returned = now;
+        }
     }
 
-    /// Starts over after a pause of this process, which may have missed heartbeats.
+    /// Counts silence from now on, for example after a pause of this process, which may have missed heartbeats.
     fn start_over(&mut self, now: Tick) {
         self.heard = now;
-        self.lost = None;
+        self.lost = false;
     }
 }
 

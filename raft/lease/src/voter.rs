@@ -9,6 +9,7 @@ use verbund_model::resource::{MembershipId, VoterFinding};
 use verbund_model::{ClusterName, FederationId, NodeId, SiteName};
 
 use crate::Tick;
+use crate::leader::Expiry;
 use crate::number::{Generation, Incarnation};
 use crate::renewal::{Answer, Refused, Renewal};
 use crate::statement::Statement;
@@ -152,8 +153,7 @@ impl Voter {
             Refused::NotOpen { asked, open } => CannotClose::NotOpen { asked, open },
             _ => CannotClose::Lost,
         })?;
-        let since = self.effective.map_or(now, |(_, since)| since);
-        let until = self.entry(cluster, lease, now).granted_until().max(since.saturating_add(lease.longest.hold()));
+        let until = self.ends_at(cluster, lease, now);
         if now < until {
             return Err(CannotClose::Waiting { until });
         }
@@ -168,12 +168,42 @@ impl Voter {
     /// Records that `refusal` is durable, and returns the statement. Fails if the membership or the generation has changed since
     /// then. The refusal stays.
     pub fn persisted(&mut self, refusal: &Refusal, view: &View<'_>, now: Tick) -> Result<Closing, CannotClose> {
+        self.stored(refusal);
+        self.close(&refusal.cluster, refusal.generation, view, now)
+    }
+
+    /// Records that `refusal` is durable. The next call of [`Voter::close`] can then return the statement.
+    pub fn stored(&mut self, refusal: &Refusal) {
         let highest = self.refused.entry(refusal.cluster.clone()).or_default();
         *highest = refusal.generation.max(*highest);
         if self.refusing.get(&refusal.cluster).is_some_and(|&refusing| refusing <= refusal.generation) {
             self.refusing.remove(&refusal.cluster);
         }
-        self.close(&refusal.cluster, refusal.generation, view, now)
+    }
+
+    /// Returns the open leases that this voter refuses, or for which half of its wait is over (rule 14). Unlike [`Voter::close`],
+    /// it does not refuse anything.
+    pub fn expiries(&mut self, view: &View<'_>, now: Tick) -> BTreeMap<ClusterName, Expiry> {
+        let mut expiries = BTreeMap::new();
+        if self.lost {
+            return expiries;
+        }
+
+        self.observe(view, now);
+        view.leases.each(&mut |cluster, lease| {
+            let wait = self.ends_at(cluster, lease, now).saturating_sub(now);
+            let refused = self.refuses(cluster, lease.generation);
+            if refused || wait <= lease.terms.hold() / 2 {
+                expiries.insert(cluster.clone(), Expiry { generation: lease.generation, refused, wait });
+            }
+        });
+        expiries
+    }
+
+    /// Returns the time from which this voter may state that the lease has ended (rules 5 and 6).
+    fn ends_at(&mut self, cluster: &ClusterName, lease: OpenLease, now: Tick) -> Tick {
+        let since = self.effective.map_or(now, |(_, since)| since);
+        self.entry(cluster, lease, now).granted_until().max(since.saturating_add(lease.longest.hold()))
     }
 
     fn refuses(&self, cluster: &ClusterName, generation: Generation) -> bool {

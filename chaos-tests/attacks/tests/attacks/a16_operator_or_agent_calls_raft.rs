@@ -19,7 +19,7 @@ use verbund_model::NodeId;
 use verbund_tls::{Alpn, Dialer, LiveIdentity, Pinned};
 
 /// Every RPC of `raft/node/proto/peer.proto`. A test compares them.
-const PEERS: [&str; 15] = [
+const PEERS: [&str; 16] = [
     "Raft/Vote",
     "Raft/PreVote",
     "Raft/Append",
@@ -33,6 +33,7 @@ const PEERS: [&str; 15] = [
     "Archive/Fetch",
     "Lease/Beat",
     "Lease/Find",
+    "Lease/Expiries",
     "Inquiry/Ask",
     "Directives/Exchange",
 ];

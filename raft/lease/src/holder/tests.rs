@@ -128,8 +128,8 @@ fn new_lease_generation_is_refused_from_an_older_state() {
     let refused = AdoptError::BeforeOpening { index: 19, opened: 20 };
     assert_eq!(holder.adopt(&early, Read::Followed), Err(refused));
     holder.adopt(&desired(20, 2), Read::Followed).unwrap();
-    // The lease of the previous generation is over, and answers for it no longer count.
-    assert_eq!(holder.may_activate(20, 1_007), Err(NoLease::NotHeld));
+    // The lease keeps its end, and answers for the previous generation no longer count.
+    assert_eq!(holder.may_activate(20, 1_007), Ok(1_105));
     assert_eq!(holder.answered(&answer(&renewal, 3, OLD), 1_007), Err(AnswerError::NotWaitedFor));
     let renewal = holder.renew(1_008).unwrap();
     assert_eq!(renewal.generation, Generation(2));
@@ -138,6 +138,22 @@ fn new_lease_generation_is_refused_from_an_older_state() {
     }
     assert_eq!(holder.may_activate(10, 1_010), Err(NoLease::NotLatest { index: 10, known: 20 }));
     assert_eq!(holder.may_activate(20, 1_010), Ok(1_108));
+}
+
+#[test]
+fn lease_continues_only_in_the_next_generation() {
+    let mut holder = holder();
+    let renewal = holder.renew(1_005).unwrap();
+    for voter in [1, 2] {
+        holder.answered(&answer(&renewal, voter, OLD), 1_006).unwrap();
+    }
+
+    let closed = Desired { index: 12, ..Desired::default() };
+    for (next, until) in [(desired(20, 2), Some(1_105)), (desired(30, 3), None), (closed, None)] {
+        let mut holder = holder.clone();
+        holder.adopt(&next, Read::Followed).unwrap();
+        assert_eq!(holder.lease_until(), until);
+    }
 }
 
 #[test]

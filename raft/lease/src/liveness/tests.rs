@@ -141,7 +141,7 @@ fn announced_restart_time_is_limited() {
     pass(&mut detector, &mut now, 15_000, false);
     detector.restarts(&site(), FIRST, 60_000, now);
     pass(&mut detector, &mut now, 19_900, false);
-    assert_eq!(detector.standing(&site(), 19_999), Some(Standing::Reachable));
+    assert_eq!(detector.standing(&site(), 19_999), Some(Standing::Presumed { until: None }));
     assert!(detector.unreachable(&site(), 20_000));
 }
 
@@ -217,4 +217,84 @@ fn daemons_of_a_site_may_restart_together() {
     assert!(!detector.unreachable(&site(), now));
     detector.heard_from(&site(), SECOND, now);
     assert!(!detector.unreachable(&site(), now));
+}
+
+const PATIENT: LivenessSettings = LivenessSettings { silence: 20_000, ..SETTINGS };
+
+/// Returns a detector and its time after each event that lets it count silence from the start. The site is dead.
+fn after_each_new_start() -> Vec<(&'static str, Liveness, Tick)> {
+    let lost = |settings: LivenessSettings| {
+        let (mut detector, mut now) = (Liveness::new(settings, 0), 0);
+        pass(&mut detector, &mut now, 10_000, true);
+        pass(&mut detector, &mut now, 10_000 + settings.silence, false);
+        (detector, now)
+    };
+    let (mut followed, changed) = lost(SETTINGS);
+    followed.follow(PATIENT, changed);
+
+    let (mut paused, _) = lost(PATIENT);
+    paused.look(60_000);
+
+    let (mut paused_before_the_loss, mut now) = (Liveness::new(PATIENT, 0), 0);
+    pass(&mut paused_before_the_loss, &mut now, 10_000, true);
+    paused_before_the_loss.look(60_000);
+
+    let (mut started, mut welcomed) = (Liveness::new(PATIENT, 0), Liveness::new(PATIENT, 0));
+    started.expect(&site(), 0);
+    welcomed.welcome(&site(), 0);
+    vec![
+        ("new settings", followed, changed),
+        ("pause", paused, 60_000),
+        ("pause before the loss", paused_before_the_loss, 60_000),
+        ("start", started, 0),
+        ("admission", welcomed, 0),
+    ]
+}
+
+#[test]
+fn dead_site_never_becomes_reachable() {
+    for (event, mut detector, mut now) in after_each_new_start() {
+        for _ in 0..300 {
+            assert_ne!(detector.standing(&site(), now), Some(Standing::Reachable), "{event}, at {now}");
+            let next = now + 100;
+            pass(&mut detector, &mut now, next, false);
+        }
+        assert!(detector.unreachable(&site(), now), "{event}");
+    }
+}
+
+#[test]
+fn living_site_becomes_reachable_after_steady_heartbeats() {
+    for (event, mut detector, began) in after_each_new_start() {
+        let mut now = began;
+        pass(&mut detector, &mut now, began + 5_000, true);
+        assert_eq!(detector.standing(&site(), now), Some(Standing::Presumed { until: Some(began + 5_100) }), "{event}");
+        pass(&mut detector, &mut now, began + 5_100, true);
+        assert_eq!(detector.standing(&site(), now), Some(Standing::Reachable), "{event}");
+    }
+}
+
+#[test]
+fn single_heartbeat_does_not_end_a_loss() {
+    let (mut detector, mut now) = (Liveness::new(PATIENT, 0), 0);
+    detector.expect(&site(), 0);
+    pass(&mut detector, &mut now, 20_000, false);
+    detector.heard(&site(), now);
+    pass(&mut detector, &mut now, 39_000, false);
+    assert!(detector.unreachable(&site(), now));
+}
+
+#[test]
+fn new_settings_forget_the_number_of_losses() {
+    let (mut detector, mut now) = detector();
+    for round in 1..=2 {
+        pass(&mut detector, &mut now, round * 20_000 - 17_000, false);
+        pass(&mut detector, &mut now, round * 20_000, true);
+    }
+    detector.follow(LivenessSettings { steady: 3_000, ..SETTINGS }, now);
+    assert_eq!(detector.standing(&site(), now), Some(Standing::Reachable));
+
+    pass(&mut detector, &mut now, 43_000, false);
+    pass(&mut detector, &mut now, 43_100, true);
+    assert_eq!(detector.standing(&site(), now), Some(Standing::Returning { until: 46_100 }));
 }

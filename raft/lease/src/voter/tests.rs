@@ -229,3 +229,31 @@ fn voter_with_lost_refusals_answers_nothing() {
     assert_eq!(voter.answer(&renewal(1, 1), &view(&leases), 0), Err(Refused::Lost));
     assert_eq!(close(&mut voter, &view(&leases), 1_000_000), Err(CannotClose::Lost));
 }
+
+#[test]
+fn reporting_an_expiry_refuses_nothing() {
+    let leases = leases(lease(1));
+    let (mut voter, view) = (fresh(), view(&leases));
+    let expiry = |refused, wait| BTreeMap::from([(cluster(), Expiry { generation: Generation(1), refused, wait })]);
+    assert_eq!(voter.expiries(&view, 0), BTreeMap::new());
+    assert_eq!(voter.expiries(&view, 70), expiry(false, 50));
+    assert_eq!(voter.expiries(&view, 500), expiry(false, 0));
+
+    voter.answer(&renewal(1, 1), &view, 500).unwrap();
+    assert_eq!(voter.expiries(&view, 500), BTreeMap::new());
+}
+
+#[test]
+fn refusals_in_memory_and_on_disk_are_reported() {
+    let leases = leases(lease(1));
+    let (mut voter, view) = (fresh(), view(&leases));
+    voter.observe(&view, 0);
+    let Ok(Closing::MustPersist(refusal)) = close(&mut voter, &view, 120) else { panic!("the wait must be over") };
+    assert!(voter.expiries(&view, 120)[&cluster()].refused);
+
+    let mut restarted = Voter::start(IDENTITY, Memory::Intact(vec![refusal]), 0);
+    assert_eq!(
+        restarted.expiries(&view, 0)[&cluster()],
+        Expiry { generation: Generation(1), refused: true, wait: 120 }
+    );
+}

@@ -26,6 +26,11 @@ impl NodeHandle {
         role(&self.0.raft.metrics().borrow_watched()) == Role::Leader
     }
 
+    /// Returns the voters' reports of leases that they refuse or have not granted for some time. Only the leader collects them.
+    pub async fn expiry_reports(&self) -> std::collections::BTreeMap<NodeId, verbund_lease::ExpiryReport> {
+        self.0.lease_voter.reports().await
+    }
+
     #[must_use]
     pub fn status(&self) -> Status {
         let Inner { local, raft, trust, gate, head_tracker, disk, .. } = &*self.0;

@@ -1,4 +1,4 @@
-//! Sends heartbeats to every voter.
+//! Sends heartbeats to every voter. The leader also collects the voters' reports about leases.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +24,7 @@ impl Beats {
             self.lease_voter.look().await;
             // An unreachable voter must not delay the next heartbeat to the others.
             let rounds = self.rounds.clone();
-            tokio::spawn(async move { rounds.beat().await });
+            tokio::spawn(async move { tokio::join!(rounds.beat(), rounds.collect_expiries()) });
         }
     }
 }

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use tokio::sync::Mutex;
 use verbund_lease::{
-    Answer, CannotClose, Closing, Generation, Liveness, LivenessSettings, Memory, Refusal, Refused, Renewal, Standing,
-    Start, Statement, Tick, Voter, VoterIdentity,
+    Answer, CannotClose, Closing, Expiry, ExpiryReport, Generation, Liveness, LivenessSettings, Memory, RECENT,
+    Refusal, Refused, Renewal, Standing, Start, Statement, Tick, Voter, VoterIdentity, is_current_request,
 };
 use verbund_machine::State;
 use verbund_model::resource::{Der, SignedFinding, VoterFinding};
-use verbund_model::{ClusterName, SiteName};
+use verbund_model::{ClusterName, NodeId, SiteName};
 use verbund_store::{LogStore, Tables};
 
 use super::refusals;
@@ -45,6 +45,7 @@ fn how(standing: Option<Standing>) -> &'static str {
     match standing {
         None => "unknown",
         Some(Standing::Reachable) => "heard",
+        Some(Standing::Presumed { .. }) => "neither silent nor heard for long enough",
         Some(Standing::Silent { .. }) => "silent",
         Some(Standing::Returning { .. }) => "returning",
     }
@@ -53,8 +54,10 @@ fn how(standing: Option<Standing>) -> &'static str {
 struct Table {
     voter: Voter,
     liveness: Liveness,
-    /// When each cluster's agent last asked this voter for its lease, whether it was granted or not.
+    /// When each cluster's agent last sent a current request ([`is_current_request`]), whether it was granted or not.
     asked: BTreeMap<ClusterName, Tick>,
+    /// The last report of each voter while this node leads, and when it arrived.
+    reports: BTreeMap<NodeId, (Tick, BTreeMap<ClusterName, Expiry>)>,
 }
 
 impl Table {
@@ -63,7 +66,9 @@ impl Table {
         let view = current.view(&leases);
         let now = boottime();
         let answer = |renewal: &Renewal| {
-            self.asked.insert(renewal.cluster.clone(), now);
+            if is_current_request(renewal, &leases) {
+                self.asked.insert(renewal.cluster.clone(), now);
+            }
             self.voter.answer(renewal, &view, now)
         };
         renewals.iter().map(answer).collect()
@@ -83,7 +88,7 @@ pub(crate) struct LeaseVoter {
     signer: Arc<dyn HeadSigner>,
     log: LogStore,
     tables: Tables,
-    table: Mutex<Table>,
+    table: Arc<Mutex<Table>>,
     /// Held while a refusal is written, so that refusals are written in order.
     writing: Arc<Mutex<()>>,
 }
@@ -102,8 +107,8 @@ impl LeaseVoter {
         let now = boottime();
         let liveness = Liveness::new(settings(&local.published.state()), now);
         let voter = Voter::start(identity, memory, last);
-        let table = Table { voter, liveness, asked: BTreeMap::new() };
-        Self { local, raft, signer, log, tables, table: Mutex::new(table), writing: Arc::default() }
+        let table = Table { voter, liveness, asked: BTreeMap::new(), reports: BTreeMap::new() };
+        Self { local, raft, signer, log, tables, table: Arc::new(Mutex::new(table)), writing: Arc::default() }
     }
 
     /// Receives a heartbeat of a site's daemon, and answers the renewals in it.
@@ -172,6 +177,7 @@ impl LeaseVoter {
             table.liveness.heard(&own, now);
         }
         table.asked.retain(|cluster, _| current.state.cluster(cluster).is_some());
+        table.reports.retain(|_, (at, _)| now.saturating_sub(*at) <= RECENT);
         table.liveness.look(now);
     }
 
@@ -188,8 +194,10 @@ impl LeaseVoter {
     pub(crate) async fn returning(&self) -> BTreeMap<SiteName, u64> {
         let now = boottime();
         let left = |(site, standing)| match standing {
-            Standing::Returning { until } => Some((site, until.saturating_sub(now))),
-            Standing::Reachable | Standing::Silent { .. } => None,
+            Standing::Returning { until } | Standing::Presumed { until: Some(until) } => {
+                Some((site, until.saturating_sub(now)))
+            }
+            Standing::Reachable | Standing::Presumed { until: None } | Standing::Silent { .. } => None,
         };
         self.standings().await.into_iter().filter_map(left).collect()
     }
@@ -199,6 +207,30 @@ impl LeaseVoter {
         let now = boottime();
         let table = self.table.lock().await;
         table.asked.iter().map(|(cluster, at)| (cluster.clone(), now.saturating_sub(*at))).collect()
+    }
+
+    /// Returns the leases that this voter refuses or has not granted for some time. Returns `None` if the node has stopped.
+    pub(crate) async fn expiries(&self) -> Option<BTreeMap<ClusterName, Expiry>> {
+        let mut table = self.table.lock().await;
+        let current = CurrentState::take(&self.local, &self.raft).await?;
+        let leases = current.leases();
+        Some(table.voter.expiries(&current.view(&leases), boottime()))
+    }
+
+    pub(crate) async fn leads(&self) -> bool {
+        self.raft.current_leader().await == Some(self.local.id.0)
+    }
+
+    pub(crate) async fn note_report(&self, voter: NodeId, expiries: BTreeMap<ClusterName, Expiry>) {
+        self.table.lock().await.reports.insert(voter, (boottime(), expiries));
+    }
+
+    /// Returns the voters' last reports to this node.
+    pub(crate) async fn reports(&self) -> BTreeMap<NodeId, ExpiryReport> {
+        let table = self.table.lock().await;
+        let now = boottime();
+        let reports = table.reports.clone().into_iter();
+        reports.map(|(voter, (at, expiries))| (voter, ExpiryReport { age: now.saturating_sub(at), expiries })).collect()
     }
 
     /// Confirms a finding with this node's signature, if this voter agrees.
@@ -233,7 +265,7 @@ impl LeaseVoter {
         let agrees = match standing {
             Some(Standing::Reachable) => !lost,
             Some(Standing::Silent { .. }) => lost,
-            Some(Standing::Returning { .. }) | None => false,
+            Some(Standing::Presumed { .. } | Standing::Returning { .. }) | None => false,
         };
         if !agrees {
             return Err(NotFound::OtherJudgement { site: site.clone(), standing });
@@ -249,41 +281,33 @@ impl LeaseVoter {
 
     /// Ends a lease at this voter. The refusal is on disk before the statement is sent (lease.md 5).
     async fn close(&self, cluster: &ClusterName, generation: Generation) -> Result<Statement, NotFound> {
-        let mut durable: Option<Refusal> = None;
         loop {
             // From the first refusal on, this voter no longer grants this generation of the lease. The table is
             // unlocked while the refusal is written, so that a slow disk does not delay the renewals of other clusters.
-            match self.try_close(cluster, generation, durable.as_ref()).await? {
+            match self.try_close(cluster, generation).await? {
                 Closing::Statement(statement) => return Ok(statement),
-                Closing::MustPersist(refusal) => {
-                    self.persist(refusal.clone()).await;
-                    durable = Some(refusal);
-                }
+                Closing::MustPersist(refusal) => self.persist(refusal).await,
             }
         }
     }
 
-    async fn try_close(
-        &self,
-        cluster: &ClusterName,
-        generation: Generation,
-        durable: Option<&Refusal>,
-    ) -> Result<Closing, NotFound> {
+    async fn try_close(&self, cluster: &ClusterName, generation: Generation) -> Result<Closing, NotFound> {
         let mut table = self.table.lock().await;
         let current = CurrentState::take(&self.local, &self.raft).await.ok_or(NotFound::Stopped)?;
         let leases = current.leases();
-        let (view, now) = (current.view(&leases), boottime());
-        Ok(match durable {
-            None => table.voter.close(cluster, generation, &view, now)?,
-            Some(refusal) => table.voter.persisted(refusal, &view, now)?,
-        })
+        Ok(table.voter.close(cluster, generation, &current.view(&leases), boottime())?)
     }
 
+    /// Writes a refusal, and records that it is durable. Both also happen if the caller is cancelled during the write. Otherwise,
+    /// a disk that is slower than the leader's timeout would never lead to a statement.
     async fn persist(&self, refusal: Refusal) {
-        let tables = self.tables.clone();
+        let (tables, table) = (self.tables.clone(), Arc::clone(&self.table));
         let one_at_a_time = self.writing.clone().lock_owned().await;
         let written = tokio::task::spawn_blocking(move || {
             let written = refusals::keep(&tables, &refusal);
+            if written.is_ok() {
+                table.blocking_lock().voter.stored(&refusal);
+            }
             // Unlock only now, even if the caller was cancelled.
             drop(one_at_a_time);
             written

@@ -1,14 +1,15 @@
 //! Sends renewals and findings to all voters in parallel.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream::{BoxStream, FuturesUnordered};
-use verbund_lease::{Answer, RESTART, Refused, Renewal, Start};
+use verbund_lease::{Answer, Expiry, RESTART, Refused, Renewal, Start};
 use verbund_model::resource::{SignedFinding, VoterFinding};
-use verbund_model::{NodeId, SiteName};
+use verbund_model::{ClusterName, NodeId, SiteName};
 
 use super::lease_voter::LeaseVoter;
 use super::view::voters;
@@ -52,6 +53,31 @@ impl Rounds {
     /// Sends a heartbeat to every voter.
     pub(crate) async fn beat(&self) {
         join_all(self.voters().into_iter().map(|voter| self.renew_at(voter, &[]))).await;
+    }
+
+    /// Asks every voter which leases expire there, and stores the reports (lease.md 14). Does nothing unless this node leads.
+    pub(crate) async fn collect_expiries(&self) {
+        if !self.lease_voter.leads().await {
+            return;
+        }
+
+        let collect = |voter: NodeId| async move {
+            if let Some(expiries) = self.expiries_at(voter).await {
+                self.lease_voter.note_report(voter, expiries).await;
+            }
+        };
+        join_all(self.voters().into_iter().map(collect)).await;
+    }
+
+    async fn expiries_at(&self, voter: NodeId) -> Option<BTreeMap<ClusterName, Expiry>> {
+        if voter == self.local.id {
+            return self.lease_voter.expiries().await;
+        }
+
+        let request = self.peers.request(voter, proto::ExpiriesRequest {}, Some(ANSWER_TIMEOUT));
+        let mut client = self.peers.lease(voter);
+        let reply = tokio::time::timeout(ANSWER_TIMEOUT, client.expiries(request)).await.ok()?.ok()?;
+        serde_json::from_slice(&reply.into_inner().expiries).ok()
     }
 
     /// Announces to all nodes that this one stops and will return. A voter that does not receive this reports the site

@@ -75,4 +75,13 @@ impl Calls for LeaseService {
         };
         Ok(Response::new(proto::FindingReply { result: Some(result) }))
     }
+
+    async fn expiries(
+        &self,
+        request: Request<proto::ExpiriesRequest>,
+    ) -> Result<Response<proto::ExpiriesReply>, Status> {
+        self.gate.admit(&request, Service::Lease)?;
+        let expiries = self.lease_voter.expiries().await.ok_or_else(|| Status::unavailable("this node has stopped"))?;
+        Ok(Response::new(proto::ExpiriesReply { expiries: proto::json(&expiries) }))
+    }
 }
