@@ -6,6 +6,6 @@ mod stream;
 mod watch;
 
 pub use connection::{Answer, ApiEndpoint, Connection};
-pub use login::log_in;
+pub use login::{log_in, log_in_once};
 pub use stream::{EnvelopeStream, Lost, Pending};
 pub use watch::{Watch, Watched};

@@ -378,7 +378,8 @@ fn administrator(site: &Site) -> String {
 }
 
 /// Returns a text field from anywhere in a document.
-fn find(value: &Value, field: &str) -> Option<String> {
+#[must_use]
+pub fn find(value: &Value, field: &str) -> Option<String> {
     match value {
         Value::Object(fields) => match fields.get(field) {
             Some(Value::String(text)) => Some(text.clone()),

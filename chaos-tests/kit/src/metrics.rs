@@ -6,7 +6,12 @@ use tokio::net::TcpStream;
 
 /// Returns the page of the metrics listener at 127.0.0.1:`port`, in Prometheus' text format.
 pub async fn read(port: u16) -> Result<String> {
-    let mut stream = TcpStream::connect(("127.0.0.1", port)).await.context("connecting to the metrics")?;
+    read_at(([127, 0, 0, 1], port).into()).await
+}
+
+/// Like [`read`], for any address.
+pub async fn read_at(address: std::net::SocketAddr) -> Result<String> {
+    let mut stream = TcpStream::connect(address).await.context("connecting to the metrics")?;
     stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n").await?;
     let mut page = String::new();
     stream.read_to_string(&mut page).await?;

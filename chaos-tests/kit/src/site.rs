@@ -19,7 +19,7 @@ const START: Duration = Duration::from_secs(60);
 const STOP: Duration = Duration::from_secs(30);
 /// Land, latitude and longitude of the sites. The first seven are at least 200 km apart, so that each is a georedundant fallback
 /// for the others.
-const LAENDER: [(&str, f64, f64); 8] = [
+pub const LAENDER: [(&str, f64, f64); 8] = [
     ("DE-HE", 50.1109, 8.6821),
     ("DE-SH", 54.3233, 10.1228),
     ("DE-BW", 47.9990, 7.8421),

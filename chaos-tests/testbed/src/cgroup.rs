@@ -93,6 +93,38 @@ impl Cgroup {
         Ok(best.mount.join(&self.path).join(HOST).join("cgroup.procs"))
     }
 
+    /// Limits the processes of the space to a percentage of one processor. `None` removes the limit.
+    pub(crate) fn limit_processor(&self, percent: Option<u32>) -> Result<()> {
+        let (group, is_v2) = self.processor_group()?;
+        // The period is 100,000 microseconds.
+        let quota = percent.map(|percent| (percent * 1_000).to_string());
+        if is_v2 {
+            return Ok(fs::write(group.join("cpu.max"), quota.as_deref().unwrap_or("max"))?);
+        }
+
+        // In version 1, the processes have entered only one hierarchy. Those that have ended cannot move.
+        for process in self.processes()? {
+            let _ = fs::write(group.join("cgroup.procs"), process.pid.to_string());
+        }
+        Ok(fs::write(group.join("cpu.cfs_quota_us"), quota.as_deref().unwrap_or("-1"))?)
+    }
+
+    /// Returns how often the limit has made the processes wait.
+    pub(crate) fn throttled(&self) -> Result<u64> {
+        let counts = fs::read_to_string(self.processor_group()?.0.join("cpu.stat"))?;
+        let count = counts.lines().find_map(|line| line.strip_prefix("nr_throttled "));
+        Ok(count.context("cpu.stat has no nr_throttled")?.parse()?)
+    }
+
+    /// Returns the directory that limits processor time, and whether it is of version 2.
+    fn processor_group(&self) -> Result<(PathBuf, bool)> {
+        let mut groups = hierarchies()?.into_iter().map(|one| (one.mount.join(&self.path).join(HOST), one.is_v2));
+        let limits = |group: &Path| group.join("cpu.max").exists() || group.join("cpu.cfs_quota_us").exists();
+        groups
+            .find(|(group, _)| limits(group))
+            .context("the control groups of this machine cannot limit processor time")
+    }
+
     /// Returns all processes in the group and below.
     pub(crate) fn processes(&self) -> Result<BTreeSet<ProcessId>> {
         let mut found = BTreeSet::new();

@@ -53,6 +53,7 @@ mod testbed;
 mod wait;
 
 pub use cluster::Component;
+pub use command::run;
 pub use image::{Image, ImageFile};
 pub use process::{Process, ProcessId, Signal, Usage, tail, usage_of};
 pub use root::may_run;

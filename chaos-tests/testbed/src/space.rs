@@ -105,6 +105,16 @@ impl Space {
         Ok(Cgroup::of_space(self.slot, &self.name).processes()?.into_iter().collect())
     }
 
+    /// Limits the running processes of this space to a percentage of one processor. `None` removes the limit.
+    pub fn limit_processor(&self, percent: Option<u32>) -> Result<()> {
+        Cgroup::of_space(self.slot, &self.name).limit_processor(percent)
+    }
+
+    /// Returns how often [`Space::limit_processor`] has made the processes wait.
+    pub fn throttled(&self) -> Result<u64> {
+        Cgroup::of_space(self.slot, &self.name).throttled()
+    }
+
     /// Moves the calling thread into the namespace permanently.
     pub(crate) fn enter_thread(&self) -> Result<()> {
         let path = network::namespace_file(self.slot, &self.name);

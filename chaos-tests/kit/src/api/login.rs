@@ -25,7 +25,8 @@ pub async fn log_in(endpoint: &ApiEndpoint, author: &Author) -> Result<Arc<LiveI
     Ok(until_async("a user certificate", HEARD, || log_in_once(endpoint, author)).await?.0)
 }
 
-async fn log_in_once(endpoint: &ApiEndpoint, author: &Author) -> Result<Arc<LiveIdentity>> {
+/// Like [`log_in`], with a single try.
+pub async fn log_in_once(endpoint: &ApiEndpoint, author: &Author) -> Result<Arc<LiveIdentity>> {
     let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let csr = CertificateParams::new(Vec::<String>::new())?.serialize_request(&key)?.pem()?;
     let (federation, key_id, time) = (author.federation(), author.key(), now());

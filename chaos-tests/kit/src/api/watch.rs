@@ -32,7 +32,16 @@ pub enum Watched {
 impl Watch {
     /// Watches some kinds (plural names), starting with the state that this site has applied.
     pub async fn open(connection: &mut Connection, kinds: &[&str]) -> Result<Self> {
-        let path = format!("/v1/watch?consistency=stale&kinds={}", kinds.join(","));
+        Self::with_query(connection, &format!("kinds={}", kinds.join(","))).await
+    }
+
+    /// Watches the changes of some kinds after a log index.
+    pub async fn resume(connection: &mut Connection, kinds: &[&str], index: u64) -> Result<Self> {
+        Self::with_query(connection, &format!("kinds={}&from={index}", kinds.join(","))).await
+    }
+
+    async fn with_query(connection: &mut Connection, query: &str) -> Result<Self> {
+        let path = format!("/v1/watch?consistency=stale&{query}");
         let request = request(Method::GET, &path).body(Empty::new().boxed_unsync())?;
         let (head, body) = connection.send(request).await.context("opening a watch")?.into_parts();
         if head.status != StatusCode::OK {

@@ -20,13 +20,15 @@ use crate::space::Space;
 /// Mark of the proxy's own connections, so that they are not redirected to it again.
 pub(super) const MARK: u32 = 0x7662;
 
-/// One-way delay to each address.
+/// One-way delay and jitter to each address.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Delays(Arc<Mutex<BTreeMap<Ipv4Addr, Duration>>>);
+pub(super) struct Delays(Arc<Mutex<BTreeMap<Ipv4Addr, (Duration, Duration)>>>);
 
 impl Delays {
     pub(super) fn to(&self, address: Ipv4Addr) -> Duration {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&address).copied().unwrap_or_default()
+        let (one_way, jitter) =
+            self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&address).copied().unwrap_or_default();
+        one_way + jitter.mul_f64(rand::random())
     }
 }
 
@@ -73,13 +75,13 @@ impl Proxy {
 
     /// Delays new connections to `address` by `one_way` in each direction. Zero lets them go directly again. Connections that
     /// already go through the proxy follow every change.
-    pub(crate) fn delay(&self, address: Ipv4Addr, one_way: Duration) -> Result<()> {
+    pub(crate) fn delay(&self, address: Ipv4Addr, one_way: Duration, jitter: Duration) -> Result<()> {
         let addresses = {
             let mut delays = self.delays.0.lock().unwrap_or_else(PoisonError::into_inner);
             if one_way.is_zero() {
                 delays.remove(&address);
             } else {
-                delays.insert(address, one_way);
+                delays.insert(address, (one_way, jitter));
             }
             delays.keys().map(ToString::to_string).collect::<Vec<_>>()
         };

@@ -37,6 +37,11 @@ impl Testbed {
     /// Delays TCP between two sites by `one_way` in each direction. Zero removes the delay. Only connections that are opened from
     /// now on are affected, also by later changes. Their handshake seems to end at once, but the first byte is delayed.
     pub fn delay(&self, a: &str, b: &str, one_way: Duration) -> Result<()> {
+        self.delay_with_jitter(a, b, one_way, Duration::ZERO)
+    }
+
+    /// Like [`Testbed::delay`], but each piece of data takes a random time longer, up to `jitter`. The order stays.
+    pub fn delay_with_jitter(&self, a: &str, b: &str, one_way: Duration, jitter: Duration) -> Result<()> {
         for (here, there) in [(a, b), (b, a)] {
             let there = Space::of(&self.shared, there)?.address();
             let here = Space::of(&self.shared, here)?;
@@ -45,7 +50,7 @@ impl Testbed {
             if !proxies.contains_key(here.name()) {
                 proxies.insert(here.name().to_owned(), Proxy::start(here.clone(), slot)?);
             }
-            proxies.get(here.name()).context("the proxy was just started")?.delay(there, one_way)?;
+            proxies.get(here.name()).context("the proxy was just started")?.delay(there, one_way, jitter)?;
         }
         Ok(())
     }

@@ -1,0 +1,188 @@
+//! What operators do between the faults, with the commands of the manual.
+
+mod recovery;
+
+use std::process::Command;
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, ensure};
+use tokio::time::timeout;
+use verbund_api::Status;
+use verbund_keys::KeyLabel;
+use verbund_kit::api::{Watch, log_in};
+use verbund_kit::market::{DELIVERY, ENTRY, ORDER, TEMPLATE};
+use verbund_kit::placements::Placed;
+use verbund_testbed::run;
+
+use crate::desk::{COORDINATOR, CUSTOMER, OWNER};
+use crate::schedule::{Act, SiteNumber};
+use crate::world::{World, organisation};
+
+/// How long a stream of an excluded site may stay open after the exclusion (I7).
+const CUT_OFF: Duration = Duration::from_secs(5);
+
+pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
+    let as_coordinator = |line: String| world.desk.insist(COORDINATOR, world.any_node()?, &line).map(drop);
+    let as_operator =
+        |site, line: String| world.desk.insist(&organisation(site), world.first_node(site)?, &line).map(drop);
+
+    match act {
+        Act::Suspend(site) => as_coordinator(format!("suspend site s{site} --reason chaos --yes")),
+        Act::Resume(site) => as_coordinator(format!("resume site s{site}")),
+        Act::Timings(millis) => as_coordinator(format!("federation set-timings --returned-after {millis}ms --yes")),
+        Act::Drain(site) => {
+            as_operator(site, format!("cluster cordon s{site}-1"))?;
+            as_operator(1, format!("cluster drain s{site}-1 --yes"))
+        }
+        Act::Uncordon(site) => as_operator(site, format!("cluster uncordon s{site}-1")),
+        Act::Move(site) => move_to(world, site),
+        Act::RotateCa(site) => rotate_ca(world, site),
+        Act::Join => {
+            let site = world.sites.len() + 1;
+            world.join(site)?;
+            world.add_cluster(site)
+        }
+        Act::Leave(site) => leave(world, site),
+        Act::Exclude(site) => exclude(world, site),
+        Act::Replace(site) => replace_node(world, site),
+        Act::Order => order(world),
+        Act::Recover(site) => recovery::recover(world, site),
+        Act::Restore(site) => recovery::restore(world, site),
+    }
+}
+
+/// Begins to move an exclusive workload. The next fault hits while it moves.
+fn move_to(world: &World, site: SiteNumber) -> Result<()> {
+    let (at, cluster) = (world.any_node()?, format!("s{site}-1"));
+    let placements = world.get(&mut world.connect(at)?, "/v1/placements")?;
+
+    for placement in placements["items"].as_array().context("a list has items")? {
+        let name = placement["metadata"]["name"].as_str().context("an item has a name")?;
+        if name.starts_with("exclusive") && Placed::read(placement)?.serving() != Some(&cluster) {
+            return world
+                .desk
+                .insist_on(&[0, 8], OWNER, at, &format!("move {name} --to {cluster} --yes --no-wait"))
+                .map(drop);
+        }
+    }
+    Ok(())
+}
+
+/// Replaces a site's CA without waiting for its agent to renew its certificate.
+fn rotate_ca(world: &World, site: SiteNumber) -> Result<()> {
+    let first = world.first_node(site)?;
+    let step = |step: &str| {
+        world.desk.insist(
+            &organisation(site),
+            first,
+            &format!("keys rotate ca {step} --data-dir {}", first.data().display()),
+        )
+    };
+
+    step("prepare")?;
+    for other in world.nodes().filter(|other| other.site == site && other.name() != first.name()) {
+        run(Command::new("sh")
+            .args(["-c", "cp -p \"$0\"/keys/ca-* \"$1\"/keys/"])
+            .arg(first.data())
+            .arg(other.data()))?;
+        other.disk.sync()?;
+    }
+    ["activate", "taint", "revoke --yes"].into_iter().try_for_each(|name| step(name).map(drop))
+}
+
+fn leave(world: &mut World, site: SiteNumber) -> Result<()> {
+    let line = format!("leave site s{site} --yes --out {}", world.desk.path(&format!("s{site}.export.json")));
+    world.desk.insist(&organisation(site), world.first_node(1)?, &line)?;
+
+    forget_site(world, site)
+}
+
+/// Excludes a site. Fails if somebody with its certificate can still watch or read at another site (I7).
+fn exclude(world: &mut World, site: SiteNumber) -> Result<()> {
+    let (theirs, at) = (world.desk.endpoint(world.first_node(site)?)?, world.first_node(1)?);
+    let ours = world.desk.endpoint(at)?;
+    let (identity, mut watch) = world.runtime.block_on(async {
+        let identity = log_in(&theirs, &world.author).await?;
+        let watch = Watch::open(&mut ours.connect(Some(&identity)).await?, &["catalogue"]).await?;
+        anyhow::Ok((identity, watch))
+    })?;
+
+    let file = world.desk.path(&format!("exclude-s{site}.json"));
+    world.desk.insist(COORDINATOR, at, &format!("exclude site s{site} --reason chaos --yes --out {file}"))?;
+    world.desk.insist_on(&[0, 4], COORDINATOR, at, &format!("submit {file}"))?;
+
+    world.runtime.block_on(async {
+        let ended = timeout(CUT_OFF, async { while watch.next().await.is_ok() {} }).await;
+        ensure!(ended.is_ok(), "I7: a stream with a certificate of s{site} is still open after its exclusion");
+
+        let read = async { ours.connect(Some(&identity)).await?.get("/v1/sites").await };
+        ensure!(!read.await.is_ok_and(|answer| answer.status.is_success()), "I7: a certificate of s{site} still reads");
+        Ok(())
+    })?;
+    forget_site(world, site)
+}
+
+fn forget_site(world: &mut World, site: SiteNumber) -> Result<()> {
+    for at in world.nodes_of(site) {
+        world.machines[at].member = false;
+    }
+    world.site(site)?.member = false;
+    Ok(())
+}
+
+fn replace_node(world: &mut World, site: SiteNumber) -> Result<()> {
+    let at = world.nodes_of(site)[0];
+    let via = world.positions(|machine| machine.site != site)[0];
+    let status: Status = serde_json::from_value(world.get(&mut world.connect(&world.machines[at])?, "/v1/status")?)?;
+    let node = status.node.context("the node has no id")?;
+
+    let old = world.machines[at].lose_data()?;
+    world.desk.insist(COORDINATOR, &world.machines[via], &format!("node replace {node} --yes"))?;
+    world.add_node(at, &old, via)
+}
+
+/// Orders the demo's service. The provider delivers it while the next fault hits.
+fn order(world: &mut World) -> Result<()> {
+    if world.orders.is_empty() {
+        open_market(world)?;
+    }
+
+    let name = format!("order-{}", world.orders.len() + 1);
+    let file = world.desk.file("order.yaml", &ORDER.replace("melde-db", &name))?;
+    world.desk.insist(CUSTOMER, world.any_node()?, &format!("apply -f {file}"))?;
+
+    world.workloads.insert(name.clone(), 1);
+    world.orders.push(name);
+    world.revive_provider()
+}
+
+fn open_market(world: &mut World) -> Result<()> {
+    let (desk, at) = (&world.desk, world.any_node()?);
+    let (key, role) = (desk.new_key(CUSTOMER, KeyLabel::User)?, "cloud-service-kunde");
+    let (entry, template) = (desk.file("entry.yaml", ENTRY)?, desk.file("template.yaml", TEMPLATE)?);
+    let value = desk.file("value", "app")?;
+    desk.file("delivery.yaml", DELIVERY)?;
+
+    for (person, line) in [
+        (
+            COORDINATOR,
+            format!(
+                "create org {CUSTOMER} --display-name Kiel --role {role} --administrator admin --administrator-key {key}"
+            ),
+        ),
+        (CUSTOMER, format!("create role admin {role} --org {CUSTOMER}")),
+        (CUSTOMER, "create order-key".to_owned()),
+        (OWNER, format!("create role admin cloud-service-anbieter --org {OWNER}")),
+        (OWNER, "create order-key".to_owned()),
+        (OWNER, format!("apply --org {OWNER} -f {entry} -f {template}")),
+        (
+            OWNER,
+            format!(
+                "secret set zugang --workload postgresql-muster --yes --from-file username={value} --from-file password={value}"
+            ),
+        ),
+    ] {
+        desk.insist(person, at, &line)?;
+    }
+    Ok(())
+}

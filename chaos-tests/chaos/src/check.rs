@@ -1,0 +1,4 @@
+//! What must hold: the invariants always, and healing once the faults have ended.
+
+pub mod healing;
+pub mod safety;

@@ -1,0 +1,177 @@
+//! Checks that the federation heals without any person (I18).
+
+use std::collections::BTreeSet;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, bail, ensure};
+use serde_json::Value;
+use verbund_api::Status;
+use verbund_kit::Serving;
+use verbund_kit::placements::Placed;
+use verbund_model::resource::CopyRole;
+use verbund_testbed::run;
+
+use crate::desk::OWNER;
+use crate::faults::Faults;
+use crate::machine::METRICS;
+use crate::world::{Site, World, ZONE, ingress};
+
+/// The federation must have healed this long after the last fault.
+pub const HEALED_WITHIN: Duration = Duration::from_secs(90);
+/// An exclusive workload may be down for this long before `verbund status` must be red. It covers a failover.
+const UNNOTICED: Duration = Duration::from_secs(40);
+const PAUSE: Duration = Duration::from_millis(400);
+/// Warnings about the way in which the harness has set the federation up.
+const TRUE_WARNINGS: [&str; 1] = ["revocation-list-unpublished"];
+
+/// Waits until the federation has healed, and returns the time since `start`. Fails with what is still wrong.
+pub fn wait(world: &mut World, faults: &mut Faults, start: Instant) -> Result<Duration> {
+    let written = world.load.as_ref().context("no client runs")?.progress().0;
+    let (mut all_served, mut first_ends) = (Instant::now(), None);
+
+    loop {
+        faults.revive(world)?;
+        let took = start.elapsed();
+        let Err(wrong) = leases(world, &mut first_ends).and_then(|()| look(world, written)) else {
+            faults.forget();
+            return Ok(start.elapsed());
+        };
+
+        match exclusive_workload_down(world)? {
+            None => all_served = Instant::now(),
+            Some(name) if all_served.elapsed() > UNNOTICED => {
+                let said = world.desk.say(OWNER, world.any_node()?, "status")?;
+                let hidden = [0, 4].contains(&said.code) && exclusive_workload_down(world)?.is_some();
+                ensure!(!hidden, "I18: {name} is down, and status is not red ({wrong:#}):\n{}", said.out);
+                all_served = Instant::now();
+            }
+            Some(_) => {}
+        }
+
+        if took > HEALED_WITHIN {
+            let said = world.desk.say(OWNER, world.any_node()?, "status")?;
+            bail!("I18: not healed after {HEALED_WITHIN:?}: {wrong:#}\nverbund status says:\n{}{}", said.out, said.err);
+        }
+        std::thread::sleep(PAUSE);
+    }
+}
+
+/// Fails with the first thing that has not healed. The cheap checks come first.
+fn look(world: &mut World, written: u64) -> Result<()> {
+    nodes(world)?;
+
+    let (acknowledged, watched) = world.load.as_ref().context("no client runs")?.progress();
+    ensure!(acknowledged > written, "no write was acknowledged");
+    ensure!(watched > written, "the watcher has got no change");
+
+    world.revive_provider()?;
+    workloads(world)?;
+    orders(world)?;
+
+    let said = world.desk.say(OWNER, world.any_node()?, "status")?;
+    ensure!([0, 4].contains(&said.code), "status ends with {}: {}{}", said.code, said.out, said.err);
+    Ok(())
+}
+
+/// Returns when the lease of each agent ends, by its own word. Fails if an agent holds none.
+pub fn lease_ends(world: &World) -> Result<Vec<(String, Instant)>> {
+    let end = |site: &Site| {
+        let name = site.agent.name.clone();
+        let seconds =
+            world.metric((site.space.address(), METRICS).into(), "agent_lease_seconds").context(name.clone())?;
+        ensure!(seconds > 0.0, "the agent of {name} holds no lease");
+        Ok((name, Instant::now() + Duration::from_secs_f64(seconds)))
+    };
+    world.members().map(|(_, site)| end(site)).collect()
+}
+
+/// Every agent has renewed its lease since `first` was noted. A lease from before the last fault proves nothing.
+fn leases(world: &World, first: &mut Option<Vec<(String, Instant)>>) -> Result<()> {
+    let ends = lease_ends(world)?;
+
+    for ((name, before), (_, now)) in first.get_or_insert_with(|| ends.clone()).iter().zip(&ends) {
+        ensure!(*now > *before + PAUSE, "the agent of {name} has not renewed its lease");
+    }
+    Ok(())
+}
+
+/// Every node has a leader and no alarm, as many nodes vote as may, and no member counts as lost.
+fn nodes(world: &World) -> Result<()> {
+    let voters = match world.members().count() {
+        0..=2 => 1,
+        3 | 4 => 3,
+        _ => 5,
+    };
+
+    for machine in world.nodes() {
+        let name = machine.name();
+        let status: Status = serde_json::from_value(world.get(&mut world.connect(machine)?, "/v1/status")?)?;
+        let quorum = status.quorum;
+        ensure!(quorum.held && quorum.voters == voters && quorum.reachable == voters, "{name} reports {quorum:?}");
+
+        let warnings = status.warnings.iter().filter(|warning| !TRUE_WARNINGS.contains(&warning.name.as_str()));
+        if let Some(notice) = status.alarms.iter().chain(warnings).next() {
+            bail!("{name} reports {}: {}", notice.name, notice.message.en);
+        }
+        if let Some(lost) = status.sites.iter().find(|site| site.standing.is_member() && site.lost.is_some()) {
+            bail!("{name} reports that {} is lost", lost.site);
+        }
+    }
+    Ok(())
+}
+
+/// Every workload runs as often as it should, where the state says, in the epoch that it says. Its name leads there.
+fn workloads(world: &World) -> Result<()> {
+    let serving = Serving::read(world.members().map(|(_, site)| &site.agent))?;
+    let mut connection = world.connect(world.any_node()?)?;
+    let site_of =
+        |cluster: &str| world.members().find(|(_, site)| site.agent.name == cluster).map(|(number, _)| number);
+
+    let mut addresses = Vec::new();
+    for (name, wanted) in &world.workloads {
+        let placed = Placed::read(&world.get(&mut connection, &format!("/v1/placements/{name}"))?)?;
+        let is_stopping = placed.of(CopyRole::Stopping).any(|copy| site_of(copy.cluster.as_str()).is_some());
+        let is_settled = placed.ready().count() == *wanted && placed.waiting.is_none() && !is_stopping;
+        ensure!(is_settled, "{name} is not settled: {placed:?}");
+
+        let stated: BTreeSet<_> = placed.of(CopyRole::Active).map(|copy| (copy.cluster.as_str(), copy.epoch)).collect();
+        let running = serving.of(name).iter().filter(|span| span.until.is_none());
+        let running: BTreeSet<_> = running.map(|span| (span.cluster.as_str(), span.epoch)).collect();
+        ensure!(stated == running, "{name} should run at {stated:?}, but runs at {running:?}");
+
+        if !world.orders.contains(name) {
+            addresses
+                .extend(placed.ready().filter_map(site_of).map(|site| format!("{name}.{ZONE}. {}", ingress(site))));
+        }
+    }
+    names(world, &addresses.into_iter().collect())
+}
+
+/// The name server of every node answers with these names and addresses.
+fn names(world: &World, wanted: &BTreeSet<String>) -> Result<()> {
+    let hosts: BTreeSet<&str> = wanted.iter().filter_map(|record| record.split(' ').next()).collect();
+
+    for machine in world.nodes() {
+        let options = ["+norecurse", "+noall", "+answer", "+time=1", "+tries=1"];
+        let answer = run(Command::new("dig").arg(format!("@{}", machine.space.address())).args(options).args(&hosts))?;
+        let record =
+            |line: &str| Some(format!("{} {}", line.split_whitespace().next()?, line.split_whitespace().last()?));
+        let found: BTreeSet<String> = answer.lines().filter_map(record).collect();
+        ensure!(found == *wanted, "the name server of {} answers {found:?}, not {wanted:?}", machine.name());
+    }
+    Ok(())
+}
+
+fn orders(world: &World) -> Result<()> {
+    for name in &world.orders {
+        let order: Value = world.desk.json(crate::desk::CUSTOMER, world.any_node()?, &format!("get order {name}"))?;
+        ensure!(order["status"]["state"] == "active", "{name} is {}", order["status"]["state"]);
+    }
+    Ok(())
+}
+
+fn exclusive_workload_down(world: &World) -> Result<Option<String>> {
+    let serving = Serving::read(world.sites.values().map(|site| &site.agent))?;
+    Ok(world.workloads.keys().find(|name| name.starts_with("exclusive") && serving.now(name).is_empty()).cloned())
+}

@@ -1,0 +1,187 @@
+//! The clients of one federation generation: a writer at each node, which also reads, and a watcher that changes its node
+//! after every failure.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, ensure};
+use serde_json::{Value, json};
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+use verbund_api::wire::StreamAnswer;
+use verbund_identity::{Envelope, Statement};
+use verbund_kit::api::{ApiEndpoint, Connection, EnvelopeStream, Watch, Watched, log_in_once};
+use verbund_kit::{Author, Session, until_async};
+use verbund_model::{Accepted, Command, Document, Hash, Outcome};
+
+/// Pauses between two writes of a writer, and after a failure.
+const PACE: Duration = Duration::from_millis(400);
+const RETRY: Duration = Duration::from_millis(500);
+/// Time limit of a request.
+pub const TRY: Duration = Duration::from_secs(3);
+
+/// What the clients have seen.
+#[derive(Debug, Default)]
+pub struct History {
+    /// The acknowledged writes: hash of the payload, and log index.
+    pub acknowledged: Vec<(Hash, u64)>,
+    /// The log indexes of the changes that the watcher got, in their order.
+    pub watched: Vec<u64>,
+    /// Reads that returned less than was acknowledged before they began.
+    pub stale_reads: Vec<String>,
+    /// The highest acknowledged index of each entry.
+    newest: BTreeMap<String, u64>,
+}
+
+struct Shared {
+    author: Author,
+    generation: u32,
+    session: Session,
+    endpoints: Mutex<Vec<ApiEndpoint>>,
+    history: Mutex<History>,
+}
+
+pub struct Load {
+    shared: Arc<Shared>,
+    tasks: JoinSet<()>,
+}
+
+/// Connects as `author`, with a new certificate, because the CA may have been replaced.
+pub async fn connect(endpoint: &ApiEndpoint, author: &Author) -> Result<Connection> {
+    let connecting = async { endpoint.connect(Some(&log_in_once(endpoint, author).await?)).await };
+    timeout(TRY, connecting).await.context("no connection")?
+}
+
+impl Load {
+    /// Opens a session at `first`, and starts the watcher. Writers are added with [`Load::write_at`].
+    pub async fn start(author: Author, generation: u32, first: &ApiEndpoint) -> Result<Self> {
+        let session = Session::opened(u64::from(generation) + 1, 0);
+        let shared =
+            Arc::new(Shared { author, generation, session, endpoints: Mutex::default(), history: Mutex::default() });
+
+        let envelope = shared.sign((shared.session.number, 0), Command::OpenSession {})?;
+        let open = || async {
+            let stream = EnvelopeStream::open(&mut connect(first, &shared.author).await?).await?;
+            match timeout(TRY, stream.submit(&envelope)).await?? {
+                StreamAnswer::Outcome { index, outcome: Outcome::Accepted(_) } => Ok(index),
+                other => anyhow::bail!("{other:?}"),
+            }
+        };
+        let (opened, _) = until_async("the writer's session", Duration::from_secs(60), open).await?;
+
+        let mut tasks = JoinSet::new();
+        tasks.spawn(Arc::clone(&shared).watch(opened));
+        Ok(Self { shared, tasks })
+    }
+
+    /// Starts a writer at a node. Must be called within the runtime.
+    pub fn write_at(&mut self, name: &str, endpoint: ApiEndpoint) {
+        lock(&self.shared.endpoints).push(endpoint.clone());
+
+        let (shared, name) = (Arc::clone(&self.shared), format!("w-{name}"));
+        self.tasks.spawn(async move {
+            loop {
+                // Faults make requests fail. A write without an answer may or may not be in the log.
+                let _ = shared.write(&name, &endpoint).await;
+                sleep(RETRY).await;
+            }
+        });
+    }
+
+    /// Returns the highest indexes that were acknowledged and watched.
+    pub fn progress(&self) -> (u64, u64) {
+        let history = lock(&self.shared.history);
+        (history.newest.values().copied().max().unwrap_or(0), history.watched.last().copied().unwrap_or(0))
+    }
+
+    pub async fn stop(mut self) -> History {
+        self.tasks.shutdown().await;
+        std::mem::take(&mut *lock(&self.shared.history))
+    }
+}
+
+impl Shared {
+    fn sign(&self, at: (u64, u64), command: Command) -> Result<Envelope> {
+        self.author.sign(&Statement { generation: self.generation, ..self.author.statement(at, None, command) })
+    }
+
+    /// Writes and reads until a request fails.
+    async fn write(&self, name: &str, endpoint: &ApiEndpoint) -> Result<()> {
+        let mut connection = connect(endpoint, &self.author).await?;
+        let stream = timeout(TRY, EnvelopeStream::open(&mut connection)).await??;
+
+        loop {
+            let at = self.session.take();
+            let document = Document::from_value(&json!({ "number": at.1 })).context("not a document")?;
+            let (entry, organisation) = (name.parse()?, crate::desk::OWNER.parse()?);
+            let envelope =
+                self.sign(at, Command::ApplyCatalogueEntry { name: entry, organisation, schema_version: 1, document })?;
+
+            let answer = timeout(TRY, stream.submit(&envelope)).await??;
+            if let StreamAnswer::Outcome { outcome: Outcome::Accepted(Accepted::Changed { version }), .. } = answer {
+                let mut history = lock(&self.history);
+                history.acknowledged.push((envelope.payload_hash(), version));
+                history.newest.insert(name.to_owned(), version);
+            }
+
+            sleep(PACE).await;
+            timeout(TRY, self.read(&mut connection, name)).await??;
+        }
+    }
+
+    /// Reads the entry that was written last, at any node. The answer must contain that write (I1).
+    async fn read(&self, connection: &mut Connection, reader: &str) -> Result<()> {
+        let last = lock(&self.history)
+            .newest
+            .iter()
+            .max_by_key(|(_, version)| **version)
+            .map(|(name, version)| (name.clone(), *version));
+        let Some((name, acknowledged)) = last else { return Ok(()) };
+
+        let answer = connection.get(&format!("/v1/catalogue/{name}")).await?;
+        let found = match answer.status.as_u16() {
+            404 => 0,
+            _ => answer.json::<Value>()?["metadata"]["resourceVersion"].as_u64().context("no version")?,
+        };
+        if found < acknowledged {
+            lock(&self.history)
+                .stale_reads
+                .push(format!("{reader} read {name} at {found}, after {acknowledged} was acknowledged"));
+        }
+        Ok(())
+    }
+
+    async fn watch(self: Arc<Self>, mut position: u64) {
+        for turn in 0.. {
+            let endpoint = {
+                let endpoints = lock(&self.endpoints);
+                endpoints.get(turn % endpoints.len().max(1)).cloned()
+            };
+            if let Some(endpoint) = endpoint {
+                let _ = self.watch_at(&endpoint, &mut position).await;
+            }
+            sleep(RETRY).await;
+        }
+    }
+
+    /// Follows the changes after `position` until the node fails or sends none.
+    async fn watch_at(&self, endpoint: &ApiEndpoint, position: &mut u64) -> Result<()> {
+        let mut connection = connect(endpoint, &self.author).await?;
+        let mut watch = timeout(TRY, Watch::resume(&mut connection, &["catalogue"], *position)).await??;
+
+        let mut last_change = std::time::Instant::now();
+        loop {
+            if let Watched::Is(resource) = timeout(TRY, watch.next()).await?? {
+                *position = resource.metadata.resource_version;
+                lock(&self.history).watched.push(*position);
+                last_change = std::time::Instant::now();
+            }
+            ensure!(last_change.elapsed() < TRY, "only bookmarks arrive");
+        }
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,125 @@
+//! Runs one schedule, and counts what happened.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, ensure};
+use tokio::runtime::Handle;
+use verbund_kit::Serving;
+use verbund_kit::serving::Span;
+
+use crate::check::{healing, safety};
+use crate::faults::Faults;
+use crate::schedule::{Fault, Schedule, Step};
+use crate::world::World;
+
+/// The length of a fault that the standard timings ride out, and how long to look for its consequences afterwards.
+const BLIP: Duration = Duration::from_secs(6);
+const AFTER_BLIP: Duration = Duration::from_secs(12);
+
+/// What happened in runs that passed.
+#[derive(Debug, Default)]
+pub struct Counts {
+    /// Faults and acts by kind.
+    pub kinds: BTreeMap<String, usize>,
+    pub acknowledged: usize,
+    pub longest_healing: Duration,
+}
+
+impl Counts {
+    pub fn add(&mut self, other: Self) {
+        for (kind, count) in other.kinds {
+            *self.kinds.entry(kind).or_default() += count;
+        }
+        self.acknowledged += other.acknowledged;
+        self.longest_healing = self.longest_healing.max(other.longest_healing);
+    }
+}
+
+struct Run {
+    world: World,
+    faults: Faults,
+    counts: Counts,
+    /// When the last fault or act ended.
+    calm_since: Instant,
+}
+
+/// Runs a schedule in an empty directory, and prints each step. Fails with the first finding.
+pub fn run(runtime: Handle, directory: &Path, schedule: &Schedule) -> Result<Counts> {
+    let world = World::found(runtime, directory, schedule).context("setting the federation up")?;
+    let mut run = Run { world, faults: Faults::default(), counts: Counts::default(), calm_since: Instant::now() };
+    run.counts.kinds.extend(schedule.delay.then(|| ("delay".to_owned(), 1)));
+
+    let steps = [Step::Heal].into_iter().chain(schedule.steps.iter().copied()).chain([Step::Repair, Step::Heal]);
+    for step in steps {
+        let began = jiff::Timestamp::now();
+        let remark = run.step(step).with_context(|| format!("in the step {step}, which began at {began:.3}"))?;
+        println!("  {} {step} {remark}", began.strftime("%T%.3f"));
+    }
+
+    run.world.stop_load(u64::MAX);
+    safety::check(&run.world)?;
+    run.counts.acknowledged = run.world.record.histories.iter().map(|(history, _)| history.acknowledged.len()).sum();
+    Ok(run.counts)
+}
+
+impl Run {
+    /// Carries out a step, and returns a remark for its line.
+    fn step(&mut self, step: Step) -> Result<String> {
+        if let Some(kind) = step.kind() {
+            *self.counts.kinds.entry(kind).or_default() += 1;
+        }
+
+        let mut remark = String::new();
+        match step {
+            Step::Fault(fault) => remark = self.faults.begin(&mut self.world, fault)?.join(" "),
+            Step::Wait(millis) => sleep(Duration::from_millis(millis)),
+            Step::Repair => self.faults.repair(&mut self.world)?,
+            Step::Act(act) => crate::acts::carry_out(&mut self.world, act)?,
+            Step::Blip(fault) => remark = self.blip(fault)?,
+            Step::Heal => remark = format!("after {:.1?}", self.heal()?),
+        }
+
+        if !matches!(step, Step::Wait(_)) {
+            self.calm_since = Instant::now();
+        }
+        Ok(remark)
+    }
+
+    /// Returns the time from the last fault or act until the federation had healed.
+    fn heal(&mut self) -> Result<Duration> {
+        let healed = healing::wait(&mut self.world, &mut self.faults, self.calm_since);
+        // Two copies are worse than none, so they are reported first.
+        safety::exclusive_workloads(&self.world)?;
+
+        let took = healed?;
+        self.counts.longest_healing = self.counts.longest_healing.max(took);
+        Ok(took)
+    }
+
+    fn blip(&mut self, fault: Fault) -> Result<String> {
+        self.heal()?;
+        let before = self.traces()?;
+
+        let hit = self.faults.begin(&mut self.world, fault)?;
+        sleep(BLIP);
+        self.faults.repair(&mut self.world)?;
+        sleep(AFTER_BLIP);
+
+        let after = self.traces()?;
+        ensure!(before == after, "a fault of {BLIP:?} had consequences. Before: {before:?}. After: {after:?}");
+        Ok(hit.join(" "))
+    }
+
+    /// Returns the number of incidents, and every start and stop of a workload.
+    fn traces(&self) -> Result<(usize, Vec<Span>)> {
+        let world = &self.world;
+        let incidents = world.get(&mut world.connect(world.any_node()?)?, "/v1/incidents")?;
+        let serving = Serving::read(world.sites.values().map(|site| &site.agent))?;
+
+        let spans = world.workloads.keys().flat_map(|name| serving.of(name)).cloned().collect();
+        Ok((incidents["items"].as_array().context("a list has items")?.len(), spans))
+    }
+}

@@ -1,0 +1,178 @@
+//! Everything that runs during one schedule: machines, agents, people and clients.
+
+mod setup;
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use serde_json::Value;
+use tokio::runtime::Handle;
+use verbund_kit::api::Connection;
+use verbund_kit::{Author, Cluster, metrics};
+use verbund_model::resource::Millis;
+use verbund_testbed::{Process, Space, Testbed};
+
+use crate::desk::{Desk, OWNER};
+use crate::load::{self, History, Load, TRY};
+use crate::machine::{METRICS, Machine};
+use crate::schedule::SiteNumber;
+
+/// The zone in which each workload has its name.
+pub const ZONE: &str = "dvc.example";
+
+pub struct Site {
+    pub agent: Cluster,
+    /// The agent's own namespace, so that it can be cut off from its daemon.
+    pub space: Space,
+    /// False once the site has left or was excluded. Its processes keep running.
+    pub member: bool,
+}
+
+/// A time in which something was down. `until` is [`Millis::MAX`] while it lasts.
+#[derive(Clone, Copy, Debug)]
+pub struct Outage {
+    pub site: SiteNumber,
+    pub from: Millis,
+    pub until: Millis,
+}
+
+/// What the harness has done and seen, for the checks at the end.
+#[derive(Default)]
+pub struct Record {
+    /// The clients' history of each federation generation that has ended, with the last index that the next one kept.
+    pub histories: Vec<(History, u64)>,
+    /// When each recovery began.
+    pub recoveries: Vec<Millis>,
+    /// When no daemon of a site ran.
+    pub dead_sites: Vec<Outage>,
+    pub paused_agents: Vec<Outage>,
+}
+
+pub struct World {
+    pub runtime: Handle,
+    pub desk: Desk,
+    pub machines: Vec<Machine>,
+    /// All sites that have ever joined.
+    pub sites: BTreeMap<SiteNumber, Site>,
+    /// The user who writes, reads and watches.
+    pub author: Author,
+    pub load: Option<Load>,
+    /// The number of active copies that each workload should have. Those of orders are included.
+    pub workloads: BTreeMap<String, usize>,
+    pub orders: Vec<String>,
+    /// `verbund order serve`, from the first order on.
+    pub provider: Option<Process>,
+    pub record: Record,
+    has_delay: bool,
+    shim_library: PathBuf,
+    /// Dropped last, after all processes have ended.
+    pub testbed: Testbed,
+}
+
+impl World {
+    /// Returns the nodes of all members.
+    pub fn nodes(&self) -> impl Iterator<Item = &Machine> {
+        self.machines.iter().filter(|machine| machine.member)
+    }
+
+    /// Returns the positions of a site's nodes in [`World::machines`].
+    pub fn nodes_of(&self, site: SiteNumber) -> Vec<usize> {
+        self.positions(|machine| machine.site == site)
+    }
+
+    /// Returns the positions of the members' nodes that meet a condition.
+    pub fn positions(&self, condition: impl Fn(&Machine) -> bool) -> Vec<usize> {
+        (0..self.machines.len()).filter(|at| self.machines[*at].member && condition(&self.machines[*at])).collect()
+    }
+
+    pub fn first_node(&self, site: SiteNumber) -> Result<&Machine> {
+        self.nodes().find(|machine| machine.site == site).with_context(|| format!("s{site} is not a member"))
+    }
+
+    /// Returns a running node, at which people work.
+    pub fn any_node(&self) -> Result<&Machine> {
+        self.nodes().find(|machine| machine.runs()).context("no node runs")
+    }
+
+    pub fn members(&self) -> impl Iterator<Item = (SiteNumber, &Site)> {
+        self.sites.iter().filter(|(_, site)| site.member).map(|(number, site)| (*number, site))
+    }
+
+    pub fn site(&mut self, site: SiteNumber) -> Result<&mut Site> {
+        self.sites.get_mut(&site).with_context(|| format!("s{site} has not joined"))
+    }
+
+    /// Returns a metric of a daemon or an agent. Fails if the process does not answer.
+    pub fn metric(&self, at: SocketAddr, name: &str) -> Result<f64> {
+        let page = self
+            .runtime
+            .block_on(async { tokio::time::timeout(Duration::from_secs(1), metrics::read_at(at)).await })??;
+        metrics::value(&page, &format!("verbund_{name}")).with_context(|| format!("no metric {name} at {at}"))
+    }
+
+    /// Returns true if a daemon answers, and this metric is 1.
+    pub fn reports(&self, machine: &Machine, name: &str) -> bool {
+        self.metric(machine.address(METRICS), name).is_ok_and(|value| value > 0.5)
+    }
+
+    pub fn connect(&self, at: &Machine) -> Result<Connection> {
+        let endpoint = self.desk.endpoint(at)?;
+        self.runtime
+            .block_on(load::connect(&endpoint, &self.author))
+            .with_context(|| format!("connecting to {}", at.name()))
+    }
+
+    pub fn get(&self, connection: &mut Connection, path: &str) -> Result<Value> {
+        self.runtime.block_on(async { tokio::time::timeout(TRY, connection.get_json(path)).await })?
+    }
+
+    /// Starts the clients of the current federation generation.
+    pub fn start_load(&mut self) -> Result<()> {
+        let generation = u32::try_from(self.record.recoveries.len())?;
+        let first = self.desk.endpoint(self.any_node()?)?;
+        self.load = Some(self.runtime.block_on(Load::start(self.author.clone(), generation, &first))?);
+
+        self.positions(|_| true).into_iter().try_for_each(|at| self.start_writer(at))
+    }
+
+    fn start_writer(&mut self, at: usize) -> Result<()> {
+        if let Some(load) = &mut self.load {
+            let (machine, _inside) = (&self.machines[at], self.runtime.enter());
+            load.write_at(machine.name(), self.desk.endpoint(machine)?);
+        }
+        Ok(())
+    }
+
+    /// Stops the clients. Writes up to the index `kept` must survive.
+    pub fn stop_load(&mut self, kept: u64) {
+        if let Some(load) = self.load.take() {
+            self.record.histories.push((self.runtime.block_on(load.stop()), kept));
+        }
+    }
+
+    /// Starts `order serve` if there are orders and it does not run. It ends when it loses its site or the quorum.
+    pub fn revive_provider(&mut self) -> Result<()> {
+        if self.orders.is_empty() || self.provider.as_ref().is_some_and(Process::is_alive) {
+            return Ok(());
+        }
+
+        let (context, delivery) = (self.desk.context(OWNER, self.first_node(1)?)?, self.desk.path("delivery.yaml"));
+        let mut command = self.desk.cli.command(&["--context", &context, "order", "serve", "-f", &delivery]);
+        self.provider =
+            Some(Process::spawn("order serve", &mut command, &self.testbed.directory().join("provider.log"))?);
+        Ok(())
+    }
+}
+
+/// Returns the address to which the names of a site's workloads lead.
+pub fn ingress(site: SiteNumber) -> String {
+    format!("192.0.2.{site}")
+}
+
+/// Returns the name of a site's organisation, and of its administrator's key.
+pub fn organisation(site: SiteNumber) -> String {
+    format!("o{site}")
+}
