@@ -94,6 +94,7 @@ impl Site {
             time,
             coordinators: CoordinatorSet { version: 1, keys, threshold },
             policy: Document::from_value(&serde_json::json!({})).ok_or("no document")?,
+            timings: None,
             organisation: FirstOrganisation {
                 name: self.organisation.clone(),
                 display_name: self.organisation.to_string(),

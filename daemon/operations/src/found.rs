@@ -13,7 +13,7 @@ use verbund_identity::{Genesis, TrustDomain};
 use verbund_join::enrolment::Enrolment;
 use verbund_join::protocol::Member;
 use verbund_keys::{Anchor, Publication, SiteKeys, TokenUri};
-use verbund_model::resource::{Address, CoordinatorSet, Der, Land, OrgRole};
+use verbund_model::resource::{Address, CoordinatorSet, Der, Land, OrgRole, TimingsProfile};
 use verbund_model::{Document, FederationId, Hash, NodeId, PublicKey, SiteName};
 
 pub use self::description::{Coordinators, Description, Organisation, Site};
@@ -64,6 +64,7 @@ pub struct Founding {
     addresses: Vec<Address>,
     data_dir: PathBuf,
     policy: Document,
+    timings: TimingsProfile,
     options: Options,
     config: Option<Config>,
     /// Set if the site has nothing yet.
@@ -182,6 +183,7 @@ impl Founding {
             addresses,
             data_dir,
             policy: said.policy.or(file.policy).map_or_else(empty, Ok)?,
+            timings: said.timings.or(file.timings).unwrap_or(TimingsProfile::Standard),
             options,
             config,
             new_site: None,
@@ -272,6 +274,7 @@ impl Founding {
             time: crate::client::now(),
             coordinators: self.coordinators.clone(),
             policy: self.policy.clone(),
+            timings: Some(self.timings.into()),
             organisation: self.organisation.clone(),
             site: FirstSite {
                 name: self.site.clone(),

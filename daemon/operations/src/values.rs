@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::path::Path;
 
 use serde::de::{self, DeserializeOwned, Deserializer, Visitor};
-use verbund_model::resource::{Coordinates, Network, OrgRole, UserRole};
+use verbund_model::resource::{Coordinates, Network, OrgRole, TimingsProfile, UserRole};
 use verbund_model::view::Kind;
 use verbund_model::{Algorithm, Hash, PublicKey, SiteName};
 
@@ -62,6 +62,11 @@ pub fn org_role(text: &str) -> Result<OrgRole, String> {
 
 pub fn user_role(text: &str) -> Result<UserRole, String> {
     word(text, user_roles())
+}
+
+pub fn timings_profile(text: &str) -> Result<TimingsProfile, String> {
+    let all = verbund_texts::listed(TimingsProfile::ALL);
+    serde_json::from_value(text.into()).map_err(|_| t!("words-timings-profile", got = shortened(text), all = all))
 }
 
 /// Returns the algorithms of authors' keys.

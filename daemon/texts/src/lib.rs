@@ -73,6 +73,7 @@ files!(
     "review.ftl",
     "task.ftl",
     "suspension.ftl",
+    "timings.ftl",
     "page-signing.ftl",
     "refusal.ftl",
     "problem.ftl",

@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use verbund_model::resource::{Address, CoordinatorSet, Der, Land, Millis, OrgRole};
+use verbund_model::resource::{Address, CoordinatorSet, Der, Land, Millis, OrgRole, Timings};
 use verbund_model::{Document, FederationId, Hash, OrgName, PublicKey, SiteName, UserId};
 
 use crate::verify::{is_on_curve, sha256};
@@ -65,6 +65,9 @@ pub struct Genesis {
     pub coordinators: CoordinatorSet,
     /// The first policy, named `federation`.
     pub policy: Document,
+    /// The first timings. Absent in documents of earlier releases, whose federations begin with the profile `quick`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub timings: Option<Timings>,
     /// The first organisation.
     pub organisation: FirstOrganisation,
     /// The first site.

@@ -5,12 +5,12 @@
 //! | m coordinators | propose and approve: admissions; handovers of an excluded organisation's workloads; policies, timings, the crypto profile, formats and directives; replacing a voter by hand; the set of coordinators; an organisation's new administrator; a site's next trust anchor |
 //! | one coordinator | invite, revoke an invitation, refuse a request for admission; prove that its own key is in use; declare other coordinators' keys lost; create an organisation with its first administrator, set its roles, suspend and resume members; set its own name; delete catalogue entries; give one of two approvals of an exception, end an exception; accept and reject evidence; manage tasks and DNS zones; `ConfirmFence` at clusters of an excluded site; delete workloads of an excluded organisation |
 //! | organisation's administrator | its name and contact, users, keys, role bindings, its key for orders, sub-organisations with their roles, windows and freezes; reporting its tasks as done; leaving |
-//! | Plattformbetreiber | its own sites: facts, windows and freezes, issuing CAs, sealing key, nodes, clusters and their addresses, evidence, findings, licence vetoes, `ConfirmFence` at its clusters; sealing delegated secrets to further sites; withdrawing a site's signature for an appointment; declaring coordinators' keys lost |
+//! | Plattformbetreiber | its own sites: facts, windows and freezes, issuing CAs, sealing key, nodes and their absences, clusters and their addresses, evidence, findings, licence vetoes, `ConfirmFence` at its clusters; sealing delegated secrets to further sites; withdrawing a site's signature for an appointment; declaring coordinators' keys lost |
 //! | Softwarebetreiber | its own workloads: apply, delete, secrets, failover, relocate, failback, drill, changes, incidents, requesting exceptions; taking over workloads that are handed to its organisation |
 //! | Cloud-Service-Anbieter | its own offerings; the provider's steps and the incidents of their orders |
 //! | Cloud-Service-Kunde | its own orders and consents; reporting incidents of workloads that hold its data |
 //! | user | write its own sealing key |
-//! | node | verdicts, leases and due work, including that of the coordinators, the end of suspensions and of months, each with a proof that apply checks; its crypto abilities; confirming that it trusts a new anchor |
+//! | node | verdicts, leases and due work, including that of the coordinators, the end of suspensions and of months, each with a proof that apply checks; ending absences; its crypto abilities; confirming that it trusts a new anchor |
 //! | node, coordinator | submit a directive, which proves itself |
 //! | coordinator, also with a lapsed key | submit a directive, sign a proposed one; write its own sealing key and sealed signatures; one of m objections to an appointment |
 //! | agent | its starts; observations, reports and receipts of its cluster |
@@ -266,7 +266,7 @@ fn workload_of<'a>(state: &'a State, workload: &WorkloadName) -> Scope<'a> {
     owner.map_or(Scope::Nothing, Scope::Organisation)
 }
 
-fn site_of<'a>(state: &'a State, site: &SiteName) -> Scope<'a> {
+pub(crate) fn site_of<'a>(state: &'a State, site: &SiteName) -> Scope<'a> {
     state.site(site).map_or(Scope::Nothing, |site| Scope::Site(&site.value.organisation, &site.value.name))
 }
 

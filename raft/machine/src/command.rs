@@ -51,6 +51,7 @@ mod workload_form;
 
 pub use catalogue::offer_of;
 pub(crate) use planning::sound_plan;
+pub(crate) use timings::check_timings;
 pub use workload_form::check_manifest;
 
 #[cfg(test)]

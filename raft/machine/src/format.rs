@@ -22,7 +22,8 @@ use crate::state::State;
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
-pub const FORMAT: u32 = 6;
+/// | 7 | operators announce absences of nodes; statements list time that was not measured |
+pub const FORMAT: u32 = 7;
 /// From this format on, catalogue entries can be offers that customers order.
 pub const ORDERS: u32 = 6;
 /// From this format on, the state keeps the owner of a deleted workload. No other organisation can use its name.

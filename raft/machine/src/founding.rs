@@ -9,6 +9,7 @@ use verbund_model::resource::{
 };
 use verbund_model::{FederationId, NodeId, PolicyName, PublicKey};
 
+use crate::command::check_timings;
 use crate::format::FORMAT;
 use crate::index::Index;
 use crate::limits::{MAX_ADDRESSES, MAX_ANCHORS, MAX_COORDINATORS, MAX_DISPLAY_NAME, MAX_DOCUMENT, MAX_USER_KEYS};
@@ -34,7 +35,9 @@ impl State {
         }
         let mut founding = Founding { tables: Tables::default(), time: genesis.time };
         founding.put(federation(&genesis, id));
-        founding.put(TimingsInForce::default());
+        let timings = genesis.timings.unwrap_or_default();
+        check_timings(&timings).map_err(|refusal| rule("timings", refusal.to_string()))?;
+        founding.put(TimingsInForce { timings, ..TimingsInForce::default() });
         let policy = PolicyName::new(FIRST_POLICY).map_err(|e| rule("policy", e.to_string()))?;
         founding.put(Policy { name: policy, document: genesis.policy.clone() });
         founding.organisation(&genesis)?;

@@ -135,6 +135,13 @@ pub const MAX_ZONES: u64 = 20_000;
 pub const MAX_NAME_SERVERS: u64 = 13;
 /// Clusters with addresses.
 pub const MAX_CLUSTER_ADDRESSES: u64 = 100_000;
+/// Announced absences of nodes.
+pub const MAX_ABSENCES: u64 = 10_000;
+/// How long the nodes of a site may be away, from the first announcement to the last end.
+pub const MAX_AWAY: Millis = 30 * 60 * 1000;
+/// The time without an absence after which a site may be away for [`MAX_AWAY`] again. No timings need longer to find a
+/// site lost.
+pub const AWAY_PAUSE: Millis = 10 * 60 * 1000;
 /// The longest stop budget, in milliseconds.
 pub const MAX_STOP_BUDGET: u32 = 600_000;
 /// The longest duration of an exception.

@@ -7,6 +7,7 @@ mod address;
 mod admission;
 mod amounts;
 mod authority;
+mod away;
 mod catalogue;
 mod cluster;
 mod coordinator;
@@ -37,6 +38,7 @@ pub use address::{API_NETWORK, Address, AddressError};
 pub use admission::{Admission, AdmissionRefusal, AdmissionRequest, Invitation, InvitationUse, Proofs};
 pub use amounts::Amounts;
 pub use authority::{AuthorityPhase, AuthorityStep, SiteAuthority};
+pub use away::NodeAbsence;
 pub use catalogue::{CatalogueEntry, Policy};
 pub use cluster::{
     Cluster, ClusterSpec, ClusterStanding, Evidence, EvidenceSubject, Lease, LicenceVeto, Observation, Presence,
@@ -44,7 +46,7 @@ pub use cluster::{
 pub use coordinator::{Appointment, CoordinatorLife, CoordinatorName, SiteSignature};
 pub use crypto::{AlgorithmError, CryptoAbility, CryptoProfile, Group, NotUpwards, ProfileField, Suite};
 pub use directive::{DirectiveSignature, ExcludedSite, Order, RecordedDirective, SignedDirective};
-pub use federation::{Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce};
+pub use federation::{Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce, TimingsProfile};
 pub use finding::ReportedFinding;
 pub use land::{LAENDER, Land, LandError};
 pub use maintenance::{Closed, Freeze, Maintenance, MaintenanceOf, Window, next_open};

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
-use verbund_model::resource::{Land, OrgRole};
+use verbund_model::resource::{Land, OrgRole, TimingsProfile};
 use verbund_model::{Document, OrgName, PublicKey, SiteName, UserId};
 
 use crate::failure::Failure;
@@ -24,6 +24,7 @@ pub struct Description {
     /// The data directory of the site.
     pub data_dir: Option<PathBuf>,
     pub policy: Option<Document>,
+    pub timings: Option<TimingsProfile>,
 }
 
 /// The first coordinators.

@@ -1,7 +1,7 @@
 //! Shell completions for arguments with known values.
 
 use clap_complete::CompletionCandidate;
-use verbund_model::resource::{Group, LAENDER, Suite};
+use verbund_model::resource::{Group, LAENDER, Suite, TimingsProfile};
 
 use crate::context::Contexts;
 use crate::paths::Paths;
@@ -17,6 +17,10 @@ pub fn deletable() -> Vec<CompletionCandidate> {
 
 pub fn org_roles() -> Vec<CompletionCandidate> {
     super::values::org_roles().iter().copied().map(CompletionCandidate::new).collect()
+}
+
+pub fn timings_profiles() -> Vec<CompletionCandidate> {
+    TimingsProfile::ALL.iter().map(|profile| CompletionCandidate::new(profile.as_str())).collect()
 }
 
 pub fn user_roles() -> Vec<CompletionCandidate> {

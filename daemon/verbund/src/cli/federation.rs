@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
 use verbund_join::code::Code;
 use verbund_keys::{Publication, TokenUri};
-use verbund_model::resource::{Address, Land, OrgRole};
+use verbund_model::resource::{Address, Land, OrgRole, TimingsProfile};
 use verbund_model::{OrgName, PublicKey, SiteName, UserId};
 
 use super::{ConfigFile, Confirm, Exclude, HashPrefix, Leave, Span, Suspend, Until};
@@ -47,6 +47,8 @@ pub struct FoundFederation {
     pub pki_url: Option<Publication>,
     #[arg(long, value_name = "URI")]
     pub key: Option<String>,
+    #[arg(long, value_name = "NAME", value_parser = super::values::timings_profile, add = ArgValueCandidates::new(super::candidates::timings_profiles))]
+    pub timings: Option<TimingsProfile>,
     #[command(flatten)]
     pub config: ConfigFile,
 }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
-use verbund_model::resource::Network;
+use verbund_model::resource::{Network, TimingsProfile};
 use verbund_model::{ClusterName, EvidenceName, ExceptionName, OrgName, SiteName, TicketName, WorkloadName};
 use verbund_operations::apply;
 use verbund_operations::next_step::quoted;
@@ -443,9 +443,11 @@ pub enum TimingsCommand {
     Set(TimingsSet),
 }
 
-/// `timings set`: values without an option stay the same.
+/// `timings set`: values without an option are those of the profile, or stay the same.
 #[derive(Args, Clone)]
 pub struct TimingsSet {
+    #[arg(long, value_name = "NAME", value_parser = super::values::timings_profile, add = ArgValueCandidates::new(super::candidates::timings_profiles))]
+    pub profile: Option<TimingsProfile>,
     #[arg(long, value_name = "TIME")]
     pub lease: Option<Span>,
     #[arg(long, value_name = "TIME")]

@@ -32,6 +32,7 @@ pub fn run(app: &App, found: FoundFederation) -> Result<Exit, Failure> {
         },
         data_dir: found.data_dir,
         policy: None,
+        timings: found.timings,
     };
     let options = Options {
         description: found.file,

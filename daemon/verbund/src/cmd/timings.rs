@@ -3,9 +3,8 @@
 
 use serde::Serialize;
 use verbund_client::from_resource;
-use verbund_lease::RESTART;
 use verbund_model::Command;
-use verbund_model::resource::{Action, Timings, TimingsInForce};
+use verbund_model::resource::{Action, Timings, TimingsInForce, TimingsProfile};
 use verbund_model::view::Kind;
 use verbund_operations::changes::change;
 use verbund_view::Table;
@@ -20,13 +19,15 @@ use crate::t;
 /// Time for the voters' statements, the verdict and the activation elsewhere, after lease and margin, in milliseconds.
 const ACTIVATION: u64 = 2_000;
 
-/// The timings in force, with a constant that no federation can change.
+/// The timings in force, and what follows from them.
 #[derive(Serialize)]
 struct Shown<'a> {
     #[serde(flatten)]
     in_force: &'a TimingsInForce,
     /// How long a daemon may take for an announced restart before its site counts as lost, in milliseconds.
     restart: u64,
+    /// `null` if the durations are the federation's own.
+    profile: Option<TimingsProfile>,
 }
 
 pub async fn run(app: &App, command: TimingsCommand) -> Result<Exit, Failure> {
@@ -34,7 +35,8 @@ pub async fn run(app: &App, command: TimingsCommand) -> Result<Exit, Failure> {
     let current = current(&client).await?;
     match command {
         TimingsCommand::Show => {
-            let shown = Shown { in_force: &current, restart: RESTART };
+            let shown =
+                Shown { in_force: &current, restart: current.timings.restart(), profile: current.timings.profile() };
             app.output.value(&shown, || screen(&current.timings, Some(&current)))?;
             Ok(Exit::Ok)
         }
@@ -57,6 +59,7 @@ async fn current(client: &Client) -> Result<TimingsInForce, Failure> {
 }
 
 fn changed(timings: Timings, set: TimingsSet) -> Result<Timings, Failure> {
+    let timings = set.profile.map_or(timings, |profile| timings.with_profile(profile));
     let millis = |span: Option<Span>, before: u32| match span {
         None => Ok(before),
         Some(span) => u32::try_from(span.millis()).map_err(|_| Failure::usage(t!("timings-long"))),
@@ -89,12 +92,14 @@ fn check(timings: &Timings) -> Result<(), Failure> {
 fn screen(timings: &Timings, in_force: Option<&TimingsInForce>) -> String {
     let ms = |value: u32| format!("{value} ms");
     let mut table = Table::plain();
+    let profile = timings.profile().map_or_else(|| t!("timings-own"), |profile| profile.to_string());
+    table.row(vec![t!("timings-profile"), profile]);
     table.row(vec![t!("timings-lease"), ms(timings.lease)]);
     let least = timings.least_margin().unwrap_or(u64::MAX);
     table.row(vec![t!("timings-margin-row"), t!("timings-margin-value", margin = timings.margin, least = least)]);
     table.row(vec![t!("timings-drift-row"), t!("timings-drift-value", drift = timings.drift)]);
     table.row(vec![t!("timings-unreachable"), ms(timings.unreachable_after)]);
-    table.row(vec![t!("timings-restart"), format!("{RESTART} ms")]);
+    table.row(vec![t!("timings-restart"), format!("{} ms", timings.restart())]);
     table.row(vec![t!("timings-returned"), ms(timings.returned_after)]);
     let liar = if timings.one_liar { t!("word-yes") } else { t!("word-no") };
     table.row(vec![t!("timings-liar"), liar]);
@@ -135,6 +140,7 @@ mod tests {
     #[test]
     fn timings_without_an_option_stay_the_same() {
         let set = TimingsSet {
+            profile: None,
             lease: Some("20s".parse().unwrap()),
             margin: None,
             drift: Some(1),
@@ -143,7 +149,12 @@ mod tests {
             one_liar: None,
             confirm: crate::cli::Confirm::default(),
         };
-        let timings = changed(Timings::default(), set).unwrap();
+        let timings = changed(Timings::default(), set.clone()).unwrap();
         assert_eq!(timings, Timings { lease: 20_000, drift: 1, ..Timings::default() });
+
+        // Options override a profile, and a profile does not weaken the protection against a lying voter.
+        let (strict, profile) = (Timings { one_liar: true, ..timings }, TimingsProfile::Standard);
+        let timings = changed(strict, TimingsSet { profile: Some(profile), ..set }).unwrap();
+        assert_eq!(timings, Timings { lease: 20_000, drift: 1, one_liar: true, ..profile.into() });
     }
 }

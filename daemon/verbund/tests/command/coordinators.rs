@@ -58,7 +58,8 @@ fn founded_as(cli: &UserCli, site: &Site, change: impl FnOnce(Genesis) -> Genesi
     let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
     let api = format!("api=127.0.0.1:{}", site.admin);
     let (data, config) = (cli.text("nord/data"), cli.text("nord.yaml"));
-    let mut found = vec!["--context", "one", "found", "--name", "dvc", "--threshold", "1", "--land", "DE-SH"];
+    let mut found =
+        vec!["--context", "one", "found", "--timings", "quick", "--name", "dvc", "--threshold", "1", "--land", "DE-SH"];
     found.extend(["--organisation", "dataport", "--role", "koordinierungsstelle", "--role", "plattformbetreiber"]);
     found.extend(["--administrator", "anna", "--administrator-key", &anna, "--coordinator", &coordinator]);
     let peers = format!("127.0.0.1:{}", site.peers);

@@ -48,5 +48,6 @@ mod succession;
 mod support;
 mod suspensions;
 mod tasks;
+mod timings;
 mod views;
 mod voters;

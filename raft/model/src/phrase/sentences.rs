@@ -485,6 +485,12 @@ sentences! {
     name_of_server(host, zone) "{host} is a name server of zone {zone}; choose another name";
     name_is_taken(workload, host) "workload {workload} already has the name {host}";
 
+    // Absences of nodes.
+    away_while_lost(site) "site {site} is lost already; an absence can be announced when it has returned";
+    away_too_long(site, latest) "the absence must end by {latest}, because site {site} may be away for 30 minutes at most";
+    away_too_soon(site, next) "site {site} was away a moment ago; its next absence can be announced from {next} on";
+    away_ends_quorum(node) "without node {node}, too few voters are left for a quorum; wait until the others are back, or add --accept quorum-loss";
+
     // How data is protected from a copy at a site that is not trusted.
     protected_in_parallel() "Parallel: several copies may run; the one at the excluded site gets no traffic and no secrets any more.";
     protected_by_data() "Level data protects: the data store refuses older epochs, also from a hostile site.";

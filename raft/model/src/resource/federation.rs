@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{CryptoProfile, Der, SignedDirective, Voucher};
+use super::{CryptoProfile, Der, SignedDirective, Voucher, words};
 use crate::document::Document;
 use crate::id::{FederationId, Hash, KeyId, NodeId, OrgName, PolicyName, SiteName, UserId, WorkloadName};
 use crate::key::PublicKey;
@@ -157,6 +157,28 @@ impl Timings {
     /// The largest error when a clock is read, in milliseconds.
     pub const GRANULE: u32 = 10;
 
+    /// Returns these timings with the durations of a profile. The assumptions about clocks and voters stay.
+    #[must_use]
+    pub const fn with_profile(self, profile: TimingsProfile) -> Self {
+        let (lease, margin, unreachable_after, returned_after) = match profile {
+            TimingsProfile::Standard => (16_000, 3_000, 9_000, 20_000),
+            TimingsProfile::Quick => (8_400, 1_600, 2_000, 10_000),
+        };
+        Self { lease, margin, unreachable_after, returned_after, ..self }
+    }
+
+    /// Returns the profile whose durations these timings have, if there is one.
+    #[must_use]
+    pub fn profile(&self) -> Option<TimingsProfile> {
+        TimingsProfile::ALL.iter().copied().find(|profile| self.with_profile(*profile) == *self)
+    }
+
+    /// Returns how long a daemon may take for an announced restart before its site is unreachable, in milliseconds.
+    #[must_use]
+    pub fn restart(&self) -> u64 {
+        (u64::from(self.unreachable_after) + 8_000).max(10_000)
+    }
+
     /// Returns the smallest safe margin for this lease and drift: 2ρL / (1 − ρ), rounded up, plus one granule of the clock.
     /// `None` for a drift of a million millionths or more.
     #[must_use]
@@ -170,8 +192,8 @@ impl Timings {
 }
 
 impl Default for Timings {
-    /// With these timings, exclusive workloads are active elsewhere within lease + margin + 2 s = 12 s. The drift covers
-    /// NTP's slewing by one twelfth.
+    /// The timings of a federation whose genesis document names none. They are part of its state's hash, so they never
+    /// change. The drift covers NTP's slewing by one twelfth.
     fn default() -> Self {
         Self {
             lease: 8_400,
@@ -181,6 +203,22 @@ impl Default for Timings {
             returned_after: 10_000,
             one_liar: false,
         }
+    }
+}
+
+words! {
+    /// A named set of durations for leases and for the detection of lost sites.
+    TimingsProfile {
+        /// For networks between data centres. A pause or cut of 6 s moves nothing.
+        Standard = "standard",
+        /// For demonstrations and reliable networks. A pause or cut of 2 s moves workloads.
+        Quick = "quick",
+    }
+}
+
+impl From<TimingsProfile> for Timings {
+    fn from(profile: TimingsProfile) -> Self {
+        Self::default().with_profile(profile)
     }
 }
 

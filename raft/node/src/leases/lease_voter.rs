@@ -78,7 +78,7 @@ impl Table {
 fn settings(state: &State) -> LivenessSettings {
     let timings = &state.timings().value.timings;
     let (silence, steady) = (timings.unreachable_after.into(), timings.returned_after.into());
-    LivenessSettings { silence, steady, ..LivenessSettings::default() }
+    LivenessSettings { silence, steady, restart: timings.restart(), ..LivenessSettings::default() }
 }
 
 /// Grants and refuses leases, and detects unreachable sites.

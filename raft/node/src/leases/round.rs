@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream::{BoxStream, FuturesUnordered};
-use verbund_lease::{Answer, Expiry, RESTART, Refused, Renewal, Start};
+use verbund_lease::{Answer, Expiry, Refused, Renewal, Start};
 use verbund_model::resource::{SignedFinding, VoterFinding};
 use verbund_model::{ClusterName, NodeId, SiteName};
 
@@ -86,8 +86,9 @@ impl Rounds {
     pub(crate) async fn say_back_soon(&self) {
         let state = self.local.published.state();
         let others = state.active_nodes().map(|(node, _)| node.value.id).filter(|node| *node != self.local.id);
+        let back_within = state.timings().value.timings.restart();
         let tell = |peer: NodeId| async move {
-            let message = proto::BeatRequest { back_within: RESTART, ..self.message(&[]) };
+            let message = proto::BeatRequest { back_within, ..self.message(&[]) };
             let request = self.peers.request(peer, message, Some(ANNOUNCEMENT_TIMEOUT));
             if let Err(status) = self.peers.lease(peer).beat(request).await {
                 tracing::info!(%peer, %status,

@@ -56,7 +56,8 @@ pub fn found(cli: &UserCli, first: &Site) -> Running {
     let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
     let (peers, api) = (format!("127.0.0.1:{}", first.peers), format!("api=127.0.0.1:{}", first.admin));
     let data = cli.text(&format!("{}/data", first.name));
-    let mut found = vec!["found", "--name", "dvc", "--threshold", "1", "--organisation", "dataport"];
+    let mut found =
+        vec!["found", "--timings", "quick", "--name", "dvc", "--threshold", "1", "--organisation", "dataport"];
     found.extend(["--site", first.name, "--land", "DE-SH"]);
     found.extend(["--role", "koordinierungsstelle", "--role", "plattformbetreiber"]);
     found.extend(["--administrator", "anna", "--administrator-key", &anna, "--address", &peers, "--address", &api]);

@@ -106,7 +106,11 @@ impl Transcript {
     pub fn command(&self, context: &str, format: &str, command: &str) -> Command {
         let context = if context.is_empty() { Vec::new() } else { vec!["--context", context] };
         let format = if format.is_empty() { Vec::new() } else { vec!["-o", format] };
-        let words: Vec<&str> = command.split_whitespace().collect();
+        let mut words: Vec<&str> = command.split_whitespace().collect();
+        // The recordings are from a federation of an earlier release, which keeps these timings.
+        if words.first() == Some(&"found") && self.cli.run(&["found", "--help"]).out.contains("--timings") {
+            words.extend(["--timings", "quick"]);
+        }
         let mut command = self.cli.with_passphrase(&[&["--lang", "en"], &context[..], &format, &words].concat());
         command.current_dir(self.cli.path("")).env("TZ", "UTC");
         command

@@ -106,6 +106,7 @@ impl Founders {
                 threshold,
             },
             policy: document(r#"{"first":true}"#),
+            timings: None,
             organisation: FirstOrganisation {
                 name: name("kost"),
                 display_name: "Koordinierungsstelle".to_owned(),
