@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream::{BoxStream, FuturesUnordered};
+use tonic::Code;
 use verbund_lease::{Answer, Expiry, Refused, Renewal, Start};
 use verbund_model::resource::{SignedFinding, VoterFinding};
 use verbund_model::{ClusterName, NodeId, SiteName};
@@ -69,6 +70,8 @@ impl Rounds {
         join_all(self.voters().into_iter().map(collect)).await;
     }
 
+    /// Returns `None` if the voter answers without a report, as older releases do. The report of an unreachable voter is empty,
+    /// because it would not confirm anything either.
     async fn expiries_at(&self, voter: NodeId) -> Option<BTreeMap<ClusterName, Expiry>> {
         if voter == self.local.id {
             return self.lease_voter.expiries().await;
@@ -76,8 +79,12 @@ impl Rounds {
 
         let request = self.peers.request(voter, proto::ExpiriesRequest {}, Some(ANSWER_TIMEOUT));
         let mut client = self.peers.lease(voter);
-        let reply = tokio::time::timeout(ANSWER_TIMEOUT, client.expiries(request)).await.ok()?.ok()?;
-        serde_json::from_slice(&reply.into_inner().expiries).ok()
+        let unreachable = |code| matches!(code, Code::Unavailable | Code::Cancelled | Code::DeadlineExceeded);
+        match tokio::time::timeout(ANSWER_TIMEOUT, client.expiries(request)).await {
+            Ok(Ok(reply)) => serde_json::from_slice(&reply.into_inner().expiries).ok(),
+            Ok(Err(status)) => unreachable(status.code()).then(BTreeMap::new),
+            Err(_) => Some(BTreeMap::new()),
+        }
     }
 
     /// Announces to all nodes that this one stops and will return. A voter that does not receive this reports the site
