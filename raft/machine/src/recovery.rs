@@ -15,10 +15,10 @@ use std::collections::BTreeSet;
 
 use verbund_identity::{Directive, Head, SignatureVerifier, Statement, is_fixed_form, log_end_message};
 use verbund_model::resource::{
-    Address, CryptoAbility, Federation, KeyOwner, Node, NodeStanding, Order, RecordedDirective, Recovery,
-    RegisteredKey, SignedDirective, SignedLogEnd,
+    Address, CryptoAbility, Federation, KeyOwner, Node, NodeStanding, Order, Placement, RecordedDirective, Recovery,
+    RegisteredKey, Replication, SignedDirective, SignedLogEnd,
 };
-use verbund_model::{Accepted, Command, Hash, KeyId, NodeId, Outcome, Phrase, Refusal, SiteName};
+use verbund_model::{Accepted, Command, Hash, KeyId, NodeId, Outcome, Phrase, Refusal, SiteName, WorkloadName};
 
 use crate::alarm::Alarm;
 use crate::apply::Applied;
@@ -27,7 +27,12 @@ use crate::command_context::CommandContext;
 use crate::log::{LogId, Membership};
 use crate::record::RecordedEntry;
 use crate::state::State;
-use crate::tables::Single;
+use crate::tables::{LastEpoch, Single};
+
+/// From this log format on, a recovery raises all epochs.
+const RECOVERIES_RAISE_EPOCHS: u32 = 7;
+/// A recovery raises epochs by this number, which is more than one workload's activations in the lost entries.
+const EPOCH_STEP: u64 = 1_000_000;
 
 /// Why a recovery is refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -227,6 +232,22 @@ impl State {
         Applied { events, alarm, ..self.close(at, now, entry, Some(outcome)) }
     }
 
+    /// Returns the epoch from which a workload without a placement continues, unless it starts with the first one. Entries that
+    /// a recovery dropped may have activated a workload that this log does not know.
+    pub(crate) fn last_epoch(&self, name: &WorkloadName) -> Option<u64> {
+        let generation = u64::from(self.federation().value.generation);
+        let unknown = (generation > 0 && self.format() >= RECOVERIES_RAISE_EPOCHS).then(|| generation * EPOCH_STEP);
+        self.tables.last_epochs.get(name).map(|last| last.0).or(unknown)
+    }
+
+    /// Returns true if the log has never placed a workload of this name, but entries that a recovery dropped may have.
+    #[must_use]
+    pub fn may_have_lost(&self, name: &WorkloadName) -> bool {
+        self.federation().value.generation > 0
+            && self.placement(name).is_none()
+            && !self.tables.last_epochs.contains(name)
+    }
+
     /// Returns the recoveries that were carried out, each with the index at which its generation began.
     pub fn recoveries(&self) -> impl Iterator<Item = (u64, &RecordedDirective, &Recovery)> {
         self.directives().filter_map(|held| Some((held.version, &held.value, held.value.order.recovery()?)))
@@ -250,6 +271,9 @@ impl CommandContext<'_> {
         self.put(Federation { generation: founding.directive.generation.saturating_add(1), ..federation });
         self.drop_appointments();
         self.doubt_standbys();
+        if self.state.format() >= RECOVERIES_RAISE_EPOCHS {
+            self.raise_epochs();
+        }
         let single = self.state.single().clone();
         self.state.tables.single.put((), Single { nodes_minted: 1, ..single });
         let nodes = self.state.nodes().filter(|node| node.value.standing == NodeStanding::Active);
@@ -257,6 +281,29 @@ impl CommandContext<'_> {
         nodes.into_iter().for_each(|node| self.retire(node));
         self.rename(&survivor, founding.founder);
         self.store_directive(hash, founding.directive.clone(), signed);
+    }
+
+    /// Raises all epochs above those of the lost entries (I6). Clusters and data stores remember those, and refuse lower ones.
+    fn raise_epochs(&mut self) {
+        let raised = |epoch: u64| epoch.saturating_add(EPOCH_STEP);
+
+        let placements: Vec<Placement> = self.state.placements().map(|held| held.value.clone()).collect();
+        for mut placement in placements {
+            placement.epoch = raised(placement.epoch);
+            // A standby has no epoch.
+            placement.copies.iter_mut().filter(|copy| copy.epoch > 0).for_each(|copy| copy.epoch = raised(copy.epoch));
+            self.put(placement);
+        }
+
+        let replications: Vec<Replication> = self.state.replications().map(|held| held.value.clone()).collect();
+        for replication in replications {
+            self.put(Replication { epoch: raised(replication.epoch), ..replication });
+        }
+
+        let deleted = self.state.tables.last_epochs.clone();
+        for (name, last) in deleted.iter() {
+            self.state.tables.last_epochs.put(name.clone(), LastEpoch(raised(last.0)));
+        }
     }
 
     /// Gives the survivor a new id. Its key stays the same.

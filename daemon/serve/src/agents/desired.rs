@@ -121,7 +121,8 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
         workload: name.clone(),
         organisation,
         epoch: state.placement(name).map_or(0, |placement| placement.value.epoch),
-        role: DesiredRole::Gone { deleted: workload.is_none() },
+        // The volumes of a workload that a recovery dropped stay, so that its owner can apply it again.
+        role: DesiredRole::Gone { deleted: workload.is_none() && !state.may_have_lost(name) },
         mode: workload.map_or(Mode::Parallel { copies: 1 }, |workload| workload.spec.mode.clone()),
         generation: 0,
         stop_budget: workload.map_or(0, |workload| workload.spec.stop_budget),

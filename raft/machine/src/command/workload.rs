@@ -186,12 +186,12 @@ impl State {
         }
         inventory.put_workload(workload);
         self.ordered_consent(&workload.name).iter().for_each(|consent| inventory.put_consent(consent));
-        if let Some(LastEpoch(epoch)) = self.tables.last_epochs.get(&workload.name)
+        if let Some(epoch) = self.last_epoch(&workload.name)
             && inventory.placement(&workload.name).is_none()
         {
             inventory.put_placement(&Placement {
                 workload: workload.name.clone(),
-                epoch: *epoch,
+                epoch,
                 copies: Vec::new(),
                 waiting: None,
                 target: None,

@@ -4,16 +4,16 @@
 use verbund_identity::{Directive, PureVerifier, log_end_message};
 use verbund_machine::{Alarm, Applied, LogEntry, LogId, Membership, RecordedEntry, RecoveryError, State, voter_plan};
 use verbund_model::resource::{
-    Absence, AbsentNode, Address, Der, KeyOwner, LogEnd, NodeStanding, Order, Recovery, SignedDirective, SignedLogEnd,
-    Standing,
+    Absence, AbsentNode, Address, Der, FailoverAuthority, KeyOwner, LogEnd, Mode, NodeStanding, Order, Recovery,
+    SignedDirective, SignedLogEnd, Standing,
 };
 use verbund_model::{Accepted, Algorithm, Command, NodeId, Outcome, Refusal};
 
-use crate::country::{Country, restored};
+use crate::country::{Country, apply, restored, spec, workload};
 use crate::crypto::everything;
 use crate::exclusions::{directive, signed_by};
 use crate::golden::{founders, golden};
-use crate::support::build::{name, signed};
+use crate::support::build::{entry, name, signed};
 
 const FOUNDER: NodeId = NodeId::mint(1, 1);
 
@@ -135,6 +135,72 @@ fn survivor_continues_alone_with_the_whole_state() {
     let mut anew = opening;
     anew.generation = 1;
     assert!(matches!(country.f.apply(&signed(&ada, anew.to_payload())), Outcome::Accepted(_)));
+}
+
+#[test]
+fn statement_of_an_ended_generation_raises_no_alarm() {
+    let mut country = Country::new();
+    recover_alone(&mut country);
+    let ada = country.ada();
+    // Control: no honest leader appends a statement of a generation that has not begun.
+    for (generation, alarms) in [(0, false), (2, true)] {
+        let mut opening = country.f.statements().statement(&ada.id, 9, 0, country.f.clock, Command::OpenSession {});
+        opening.generation = generation;
+        let applied = country.f.apply_bytes(&entry(country.f.clock, &signed(&ada, opening.to_payload())));
+        assert_eq!(applied.outcome, Some(Outcome::Refused(Refusal::WrongGeneration { found: generation, current: 1 })));
+        assert_eq!(applied.alarm.is_some(), alarms, "{generation}");
+    }
+}
+
+fn parallel(workload: &str) -> Command {
+    apply(workload, spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None))
+}
+
+/// Returns a recovered country whose log has the workload `kept`, and has deleted the workload `deleted`.
+fn recovered_with_workloads(format: u32) -> Country {
+    let mut country = Country::new();
+    country.f.switch_on(format);
+    let ada = country.ada();
+    country.f.act(&ada, parallel("kept"));
+    country.f.act(&ada, parallel("deleted"));
+    let cluster = country.active("deleted")[0].cluster.to_string();
+    country.f.act(&ada, Command::DeleteWorkload { name: name("deleted") });
+    country.receipt("deleted", &cluster, 1);
+    recover_alone(&mut country);
+    country
+}
+
+#[test]
+fn recovery_raises_all_epochs_from_format_7_on() {
+    for (format, step) in [(6, 0), (7, 1_000_000)] {
+        let mut country = recovered_with_workloads(format);
+        let ada = country.ada();
+        for (sequence, command) in (0..).zip([Command::OpenSession {}, parallel("deleted"), parallel("lost")]) {
+            let mut statement = country.f.statements().statement(&ada.id, 9, sequence, country.f.clock, command);
+            statement.generation = 1;
+            let outcome = country.f.apply(&signed(&ada, statement.to_payload()));
+            assert!(matches!(outcome, Outcome::Accepted(_)), "{outcome:?}");
+        }
+
+        let epochs =
+            ["kept", "deleted", "lost"].map(|name| (country.placement(name).epoch, country.active(name)[0].epoch));
+        assert_eq!(epochs, [1, 2, 1].map(|epoch| (step + epoch, step + epoch)), "format {format}");
+    }
+}
+
+#[test]
+fn database_keeps_the_epoch_of_its_primary() {
+    let mut scene = crate::databases::Scene::current();
+    recover_alone(&mut scene.country);
+    assert_eq!((scene.log().epoch, scene.country.active("w")[0].epoch), (1_000_001, 1_000_001));
+}
+
+#[test]
+fn only_unknown_workloads_may_be_lost() {
+    assert!(!Country::new().f.state.may_have_lost(&workload("lost")), "nothing is lost without a recovery");
+    let country = recovered_with_workloads(1);
+    let lost = ["kept", "deleted", "lost"].map(|name| country.f.state.may_have_lost(&workload(name)));
+    assert_eq!(lost, [false, false, true]);
 }
 
 #[test]
