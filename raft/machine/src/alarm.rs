@@ -41,7 +41,8 @@ pub enum Alarm {
 
 impl Alarm {
     /// Returns the alarm for an entry that was refused before its author was known. Returns `None` where an honest
-    /// leader may simply have been behind, for example after a key was revoked or the crypto profile changed.
+    /// leader may simply have been behind: after a key was revoked, its owner left, the crypto profile changed, or the
+    /// federation was recovered. Alarms are not part of the state or the audit log, so releases may differ here.
     pub(crate) fn of(at: LogId, refusal: &Refusal) -> Option<Self> {
         let overtaken = matches!(
             refusal,
@@ -49,7 +50,9 @@ impl Alarm {
                 | Refusal::Suspended { .. }
                 | Refusal::Excluded { .. }
                 | Refusal::AlgorithmRetired { .. }
-        );
+                // The author's organisation has left.
+                | Refusal::Conflict { .. }
+        ) || matches!(refusal, Refusal::WrongGeneration { found, current } if found < current);
         (!overtaken).then(|| Self::UnauthorisedEntry { at, reason: refusal.clone() })
     }
 

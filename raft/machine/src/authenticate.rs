@@ -43,12 +43,7 @@ impl State {
             Authentication::Gateway { .. } => return Err(not_enabled(phrase::gateway_authors())),
         };
         let statement = self.read_statement(&envelope.payload).map_err(statement_refusal)?;
-        if !statement.sealed.is_empty() {
-            return Err(not_enabled(phrase::sealed_parts()));
-        }
-        if statement.key != envelope.key {
-            return Err(malformed(phrase::other_author()));
-        }
+        Self::check_statement_form(&envelope, &statement)?;
         self.check_federation(&statement)?;
         let registered = self.check_key(&envelope.key)?;
         self.check_algorithm(registered)?;
@@ -58,6 +53,18 @@ impl State {
         }
         let owner = registered.owner.clone();
         Ok(Authenticated { payload: envelope.payload_hash(), key: envelope.key, owner, statement })
+    }
+
+    /// Fails if a statement has sealed parts, or names another key than its envelope. A leader must check this before it
+    /// appends the envelope. Otherwise replicas raise an alarm against it.
+    pub fn check_statement_form(envelope: &Envelope, statement: &Statement) -> Result<(), Refusal> {
+        if !statement.sealed.is_empty() {
+            return Err(not_enabled(phrase::sealed_parts()));
+        }
+        if statement.key != envelope.key {
+            return Err(malformed(phrase::other_author()));
+        }
+        Ok(())
     }
 
     /// Checks whether the owner of a registered key could submit this command at `now`. Used for requests that are not

@@ -1,9 +1,9 @@
-//! Refuses envelopes that no replica would accept, so that strangers cannot fill the log. This only saves space: every
-//! replica checks each entry again when it applies it.
+//! Refuses envelopes that no replica would accept, so that strangers cannot fill the log, or cause an alarm against the
+//! leader. Every replica checks each entry again when it applies it.
 
 use std::sync::Arc;
 
-use verbund_identity::{Authentication, Envelope, SignatureVerifier as _, Statement};
+use verbund_identity::{Authentication, Envelope, SignatureVerifier as _, Statement, is_fixed_form};
 use verbund_machine::State;
 use verbund_model::Refusal;
 use verbund_model::phrase::{self, Phrase};
@@ -24,6 +24,11 @@ impl Edge {
     /// Checks an envelope. If its key is unknown, this node first catches up, because the key may have been registered
     /// a moment ago. Fails with [`SubmitError::Refused`], or if there is no leader to catch up with.
     pub(crate) async fn check(&self, bytes: &[u8]) -> Result<(), SubmitError> {
+        // Until this node has applied the recovery that began its generation, its state is that of the one before.
+        if self.local.published.state().federation().value.generation < self.local.generation {
+            self.reads.linearize().await.map_err(|_| SubmitError::NoLeader)?;
+        }
+
         let refusal = match self.judge(&self.local.published.state(), bytes) {
             Ok(()) => return Ok(()),
             Err(refusal @ Refusal::UnknownKey { .. }) => {
@@ -43,6 +48,7 @@ impl Edge {
         let malformed = |reason: String| Refusal::Malformed { reason: Phrase::Text(reason) };
         let envelope = Envelope::from_bytes(bytes).map_err(|e| malformed(e.to_string()))?;
         let statement = Statement::from_payload(&envelope.payload).map_err(|e| malformed(e.to_string()))?;
+        State::check_statement_form(&envelope, &statement)?;
         let federation = &state.federation().value;
         if statement.federation != federation.id {
             return Err(Refusal::WrongFederation { found: statement.federation });
@@ -55,10 +61,12 @@ impl Edge {
         if registered.revoked || self.directive_store.distrusts_key(&key) {
             return Err(Refusal::KeyRevoked { key });
         }
-        if matches!(envelope.authentication, Authentication::Passkey { .. } | Authentication::Gateway { .. }) {
+        let (Authentication::Direct { signature } | Authentication::Batch { signature, .. }) = &envelope.authentication
+        else {
             return Err(Refusal::NotEnabled { what: phrase::passkey_authors() });
-        }
-        if !self.local.verifier.verify_envelope(&registered.key, &envelope) {
+        };
+        let is_fixed = is_fixed_form(registered.key.algorithm(), signature);
+        if !is_fixed || !self.local.verifier.verify_envelope(&registered.key, &envelope) {
             return Err(Refusal::BadSignature { key });
         }
         // Replicas would only report the envelope as malformed. Here the author gets a helpful reason.
