@@ -215,7 +215,10 @@ impl NodeHandle {
         };
         tasks.spawn("catch up on directives", catch_up.run());
         tasks.spawn("follow members in the transport", transport.clone().run());
-        tasks.spawn("follow members in Raft", Members { local: local.clone(), raft: raft.clone() }.run());
+        let heads = head_tracker.clone();
+        let signed =
+            Box::new(move || heads.heard().into_iter().filter_map(|(node, (_, at))| Some((node, at?))).collect());
+        tasks.spawn("follow members in Raft", Members { local: local.clone(), raft: raft.clone(), signed }.run());
         tasks.spawn("purge the log", purge.run());
         tasks.spawn("write the state's image", write_image(local.clone(), raft.clone(), config.timing.image_interval));
         let exchange = Exchange {

@@ -1,8 +1,8 @@
 //! Changes the members of the Raft group to match the state. Only the leader does that.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use openraft::ChangeMembers;
 use openraft::raft::ChangeMembershipRequest;
@@ -14,8 +14,36 @@ use crate::consensus::raft::{Membership, Payload, Raft, Types};
 use crate::local::Local;
 
 const LOOK: Duration = Duration::from_millis(300);
-/// A learner has caught up if it lacks at most this many entries.
+/// A learner has received enough if it lacks at most this many entries.
 const NEAR: u64 = 512;
+/// A learner has applied enough if it lacks at most this many of the entries that the leader had applied [`HEAD_AGE`] ago.
+const NEAR_APPLIED: u64 = 32;
+/// The age that the newest signed head of a healthy node can have.
+const HEAD_AGE: Duration = Duration::from_secs(3);
+
+/// How far the members have come.
+struct Progress {
+    /// The last index that each member has received.
+    matched: BTreeMap<u64, u64>,
+    /// The last index that each member has applied, according to its signed heads.
+    applied: BTreeMap<NodeId, u64>,
+    /// The last index of the leader's log.
+    last: u64,
+    /// The index that the leader had applied [`HEAD_AGE`] ago. Under steady writes, no head shows a later one.
+    recent: u64,
+    /// The index of the last change of members.
+    members: u64,
+}
+
+impl Progress {
+    /// Returns true if a learner may vote. A node accepts a change of members only after it has applied the entries before. So a
+    /// voter that has only received them would block all writes until then.
+    fn has_caught_up(&self, node: u64) -> bool {
+        let has_received = self.matched.get(&node).is_some_and(|at| at + NEAR >= self.last);
+        let needed = self.members.max(self.recent.saturating_sub(NEAR_APPLIED));
+        has_received && self.applied.get(&NodeId(node)).is_some_and(|at| *at >= needed)
+    }
+}
 
 /// The next change towards the members that the state requires.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,24 +65,29 @@ enum Step {
 pub(crate) struct Members {
     pub(crate) local: Arc<Local>,
     pub(crate) raft: Raft,
+    /// Returns the index of each other node's newest signed head.
+    pub(crate) signed: Box<dyn Fn() -> BTreeMap<NodeId, u64> + Send + Sync>,
 }
 
 impl Members {
     /// Runs until it is cancelled.
     pub(crate) async fn run(self) {
         let mut applied = self.local.published.subscribe();
+        let mut looks: VecDeque<(Instant, u64)> = VecDeque::new();
         loop {
             // The applied index changes with every write, so do not check each time.
             tokio::time::sleep(LOOK).await;
             if self.raft.current_leader().await == Some(self.local.id.0) {
-                self.look().await;
+                looks.retain(|(at, _)| at.elapsed() <= HEAD_AGE);
+                looks.push_back((Instant::now(), self.local.published.index()));
+                self.look(looks[0].1).await;
             } else if applied.changed().await.is_err() {
                 return;
             }
         }
     }
 
-    async fn look(&self) {
+    async fn look(&self, recent: u64) {
         if self.local.alarms.writes_stopped() || self.local.alarms.halted() {
             return;
         }
@@ -62,10 +95,15 @@ impl Members {
         let under_way = self.raft.with_raft_state(|raft| {
             let members = &raft.membership_state;
             let settled = members.committed().log_id() == members.effective().log_id();
-            (settled, members.effective().membership().clone())
+            let changed = members.effective().log_id().as_ref().map_or(0, |id| id.index);
+            (settled, changed, members.effective().membership().clone())
         });
-        let Ok((true, membership)) = under_way.await else { return };
-        let Some(step) = next_step(&state, &membership, &self.matched()) else { return };
+        let Ok((true, members, membership)) = under_way.await else { return };
+        let (matched, last) = self.matched();
+        let mut applied = (self.signed)();
+        applied.insert(self.local.id, state.applied().index);
+        let progress = Progress { matched, applied, last, recent, members };
+        let Some(step) = next_step(&state, &membership, &progress) else { return };
         let basis = state.applied().index;
         if let Err(error) = self.take(&step, basis).await {
             tracing::warn!(?step, basis, %error, "cannot change the Raft members; retrying");
@@ -108,7 +146,7 @@ impl Members {
 }
 
 /// Returns the next change, if one is necessary.
-fn next_step(state: &State, membership: &Membership, (matched, last): &(BTreeMap<u64, u64>, u64)) -> Option<Step> {
+fn next_step(state: &State, membership: &Membership, progress: &Progress) -> Option<Step> {
     let configs = membership.get_joint_config();
     if configs.len() > 1 {
         return Some(Step::Finish);
@@ -124,7 +162,7 @@ fn next_step(state: &State, membership: &Membership, (matched, last): &(BTreeMap
     let plan: BTreeSet<u64> = voter_plan(state).voters.iter().map(|NodeId(node)| *node).collect();
     let voters = configs.first().cloned().unwrap_or_default();
     if !plan.is_empty() && plan != voters {
-        let ready = |node: &u64| voters.contains(node) || matched.get(node).is_some_and(|at| at + NEAR >= *last);
+        let ready = |node: &u64| voters.contains(node) || progress.has_caught_up(*node);
         // Switch to all planned voters together, when they have caught up. If a voter was removed, all previous voters
         // leave the group, because followers do not accept a removed node as a learner. The next step adds the active
         // ones among them again.
@@ -134,4 +172,29 @@ fn next_step(state: &State, membership: &Membership, (matched, last): &(BTreeMap
     let gone: BTreeSet<u64> =
         standing(NodeStanding::Removed).filter(|node| members.contains(node) && !voters.contains(node)).collect();
     (!gone.is_empty()).then_some(Step::Drop(gone))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn has_caught_up(applied: u64, members: u64, recent: u64, last: u64) -> bool {
+        Progress { matched: [(2, last)].into(), applied: [(NodeId(2), applied)].into(), last, recent, members }
+            .has_caught_up(2)
+    }
+
+    #[test]
+    fn learner_must_have_applied_the_last_change_of_members() {
+        assert!(!has_caught_up(629, 630, 636, 636));
+        assert!(has_caught_up(630, 630, 636, 636));
+    }
+
+    #[test]
+    fn learner_must_have_applied_recent_entries() {
+        assert!(!has_caught_up(300, 278, 636, 636), "it has only received them");
+        assert!(
+            has_caught_up(50_000, 278, 45_000, 60_000),
+            "under steady writes, its head is thousands of entries old"
+        );
+    }
 }

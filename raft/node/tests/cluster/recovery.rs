@@ -4,14 +4,14 @@
 use std::time::Duration;
 
 use verbund_identity::directive::{DirectiveError, to_file};
-use verbund_identity::{Directive, add_signature};
+use verbund_identity::{Directive, Envelope, Statement, add_signature};
 use verbund_keys::{AwsVerifier, Signer as _};
 use verbund_model::resource::{
     Absence, AbsentNode, Der, LogEnd, NodeStanding, Order, Recovery, SignedDirective, SignedLogEnd, UserRole,
 };
-use verbund_model::{Command, Hash, NodeId, UserId};
+use verbund_model::{Command, Hash, NodeId, Refusal, UserId};
 use verbund_node::tamper::Defence;
-use verbund_node::{Ended, NotTaken, Role};
+use verbund_node::{Ended, NotTaken, Role, SubmitError};
 
 use crate::kit::{Cluster, Gone, until};
 use crate::life::entry_exists;
@@ -347,5 +347,77 @@ async fn generation_founded_twice_halts_both() {
     for gone in kill(&mut cluster, &[1, 2]).await {
         let why = cluster.does_not_revive(gone.1).await;
         assert!(why.contains("was founded twice"), "{why}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn founder_appends_no_statement_of_the_old_generation() {
+    let mut cluster = Cluster::of(3).await;
+    cluster.until_equal().await;
+    let _lost = kill(&mut cluster, &[0, 2]).await;
+    let ends = ends(&cluster, &[1]).await;
+    let (_, signed) = recovery(&cluster, cluster.running(1).id, &ends, &[0, 2], None);
+    cluster.node(1).take_directive(&to_file(&signed)).await.unwrap();
+    let founding = cluster.kill(1).await;
+
+    // The statement arrives while the founder starts, as that of a waiting agent does.
+    let old = cluster.entry("old");
+    cluster.found_next_generation(1, founding).await;
+    let mut answer = cluster.node(1).submit(old.clone()).await;
+    while answer == Err(SubmitError::NoLeader) {
+        answer = cluster.node(1).submit(old.clone()).await;
+    }
+    assert_eq!(answer, Err(SubmitError::Refused(Refusal::WrongGeneration { found: 0, current: 1 })));
+
+    cluster.admin.sign_for_generation(1);
+    cluster.must(1, cluster.entry("new")).await;
+    assert_eq!(cluster.running(1).alarms(), [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn malformed_statements_of_members_raise_no_alarm() {
+    let cluster = Cluster::found().await;
+    let good = Envelope::from_bytes(&cluster.entry("w")).unwrap();
+    let statement = Statement::from_payload(&good.payload).unwrap();
+
+    let sealed = cluster.admin.sign(&Statement { sealed: vec!["AAAA".to_owned()], ..statement.clone() });
+    let others = cluster.admin.sign(&Statement { key: verbund_model::KeyId::default(), ..statement });
+    let others = Envelope { key: good.key, ..Envelope::from_bytes(&others).unwrap() }.to_bytes();
+    for envelope in [sealed, others.into()] {
+        let answer = cluster.node(0).submit(envelope).await;
+        assert!(matches!(answer, Err(SubmitError::Refused(_))), "{answer:?}");
+    }
+
+    cluster.must(0, good.to_bytes().into()).await;
+    assert_eq!(cluster.running(0).alarms(), [""; 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn learner_votes_only_after_it_has_applied_the_last_change_of_members() {
+    let mut cluster = Cluster::found().await;
+    cluster.admit().await;
+    until("the second node is a learner", || cluster.node(0).read_stale().0.membership().0.learners.len() == 1).await;
+    cluster.until_equal().await;
+
+    // The third site makes all three voters. The second node misses that, although it lacks only a few entries.
+    let gone = cluster.kill(1).await;
+    cluster.admit().await;
+    cluster.until_equal().await;
+    for number in 0..20 {
+        cluster.must(0, cluster.entry(&format!("before-{number}"))).await;
+        assert_eq!(cluster.node(0).read_stale().0.membership().0.voters().len(), 1);
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+
+    // It gets its vote although the writes never pause.
+    cluster.revive(1, gone).await;
+    let writes = async {
+        loop {
+            cluster.must(0, cluster.entry("steady")).await;
+        }
+    };
+    tokio::select! {
+        () = cluster.until_voters(3) => {}
+        () = writes => {}
     }
 }
