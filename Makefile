@@ -5,12 +5,14 @@ ifeq ($(shell uname -m),aarch64)
 export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
-.PHONY: help prerequisites build release dist demo test check soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-files test-fencing test-restarts test-update test-charts test-clients test-portal test-tools screenshots
+.PHONY: help prerequisites build release dist demo test check chaos chaos-controls soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-files test-fencing test-restarts test-update test-charts test-clients test-portal test-tools screenshots
 
 help:
 	@echo "make demo           run three sites on this machine, until Ctrl-C"
 	@echo "make test           run every test"
-	@echo "make soak           run randomised tests with many more cases, ROUNDS=10 times; takes hours"
+	@echo "make chaos          run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules"
+	@echo "make chaos-controls check that make chaos finds eight bugs that are put in on purpose (root)"
+	@echo "make soak           run new seeds of make chaos for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos selects"
 	@echo "make check          run what CI runs: format, lints, dependencies, purity, tests"
 	@echo "make bench          measure the planner, and compare with etcd; prints tables and the path of a JSON list"
 	@echo "make bench-failover measure the time from the loss of a site until its workloads run and answer elsewhere"
@@ -145,9 +147,21 @@ test-packages: prerequisites kubernetes helm
 test: prerequisites kubernetes helm
 	@.ci/test
 
-# Takes hours. More rounds find more faults.
-soak: prerequisites kubernetes helm
-	@.ci/soak $(or $(ROUNDS),10)
+# The saved schedules and these seeds must take less than 8 minutes.
+chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 1 2
+
+chaos:
+	@.ci/prerequisites chaos
+	$(together) --bin verbund --bin verbund-chaos
+	$(CARGO_TARGET_DIR)/debug/verbund-chaos $(or $(RUNS),$(chaos_runs))
+
+chaos-controls:
+	@.ci/prerequisites chaos
+	@chaos-tests/chaos/controls/run $(ONLY)
+
+# Takes hours. PARTS: chaos, fuzz, tests; without it all of them.
+soak: prerequisites
+	@.ci/soak $(or $(ROUNDS),10) $(or $(MINUTES),60) $(PARTS)
 
 check:
 	.ci/run
