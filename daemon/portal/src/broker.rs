@@ -23,7 +23,7 @@ use crate::exchange::{Call, Reply, not_found};
 
 /// The fields of all requests with a body. The specification demands that unknown ones are ignored.
 #[derive(Deserialize, JsonSchema)]
-struct Body {
+pub struct Body {
     service_id: String,
     plan_id: Option<String>,
     organization_guid: Option<String>,

@@ -72,38 +72,19 @@ impl<'a> Call<'a> {
     }
 
     pub fn header(&self, name: &str) -> &str {
-        self.head.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
+        header(&self.head, name)
     }
 
     pub fn parameters(&self) -> impl Iterator<Item = (String, String)> {
-        form_urlencoded::parse(self.head.uri.query().unwrap_or_default().as_bytes()).into_owned()
+        parameters(&self.head)
     }
 
-    /// Reads the query strictly. Only the parameters in `NUMBERS` are numbers.
     pub fn query<T: DeserializeOwned + JsonSchema>(&self) -> Result<T, Failure> {
-        const NUMBERS: [&str; 2] = ["limit", "resourceVersion"];
-        let (bad, mut fields) = (|reason| Failure::new(reason).of_kind(ProblemKind::BadQuery), Map::new());
-        for (name, text) in self.parameters() {
-            // The description allows no number beyond int64.
-            let number = text.parse::<i64>().ok().filter(|_| NUMBERS.contains(&name.as_str()));
-            if fields.insert(name, number.map_or_else(|| text.into(), Value::from)).is_some() {
-                return Err(bad(t!("portal-query-twice")));
-            }
-        }
-        document::names::read("", &fields.into()).map_err(bad)
+        read_query(&self.head)
     }
 
-    /// Reads the body, which must be a JSON object.
     pub fn json<T: DeserializeOwned + JsonSchema>(&self) -> Result<T, Failure> {
-        if !self.header("content-type").split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case(JSON)) {
-            return Err(Failure::new(t!("portal-media-type")).of_kind(ProblemKind::UnsupportedMediaType));
-        }
-        let malformed = |reason| Failure::new(reason).of_kind(ProblemKind::Malformed);
-        match serde_json::from_slice(&self.body) {
-            Ok(Strict(object @ Value::Object(_))) => document::names::read("", &object).map_err(malformed),
-            Ok(_) => Err(malformed(t!("portal-not-object"))),
-            Err(error) => Err(malformed(verbund_texts::parse_error(&error.to_string()))),
-        }
+        read_json(&self.head, &self.body)
     }
 
     /// Returns false if this listener faces the internet, and the offer is not meant for it.
@@ -138,6 +119,41 @@ impl<'a> Call<'a> {
         };
         log(&format!("{} {id}: {failure}", self.caller.name));
         Failure::new(text).of_kind(kind)
+    }
+}
+
+fn header<'a>(head: &'a Parts, name: &str) -> &'a str {
+    head.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
+}
+
+fn parameters(head: &Parts) -> impl Iterator<Item = (String, String)> {
+    form_urlencoded::parse(head.uri.query().unwrap_or_default().as_bytes()).into_owned()
+}
+
+/// Reads the query strictly. Only the parameters in `NUMBERS` are numbers.
+pub fn read_query<T: DeserializeOwned + JsonSchema>(head: &Parts) -> Result<T, Failure> {
+    const NUMBERS: [&str; 2] = ["limit", "resourceVersion"];
+    let (bad, mut fields) = (|reason| Failure::new(reason).of_kind(ProblemKind::BadQuery), Map::new());
+    for (name, text) in parameters(head) {
+        // The description allows no number beyond int64.
+        let number = text.parse::<i64>().ok().filter(|_| NUMBERS.contains(&name.as_str()));
+        if fields.insert(name, number.map_or_else(|| text.into(), Value::from)).is_some() {
+            return Err(bad(t!("portal-query-twice")));
+        }
+    }
+    document::names::read("", &fields.into()).map_err(bad)
+}
+
+/// Reads the body, which must be a JSON object.
+pub fn read_json<T: DeserializeOwned + JsonSchema>(head: &Parts, body: &[u8]) -> Result<T, Failure> {
+    if !header(head, "content-type").split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case(JSON)) {
+        return Err(Failure::new(t!("portal-media-type")).of_kind(ProblemKind::UnsupportedMediaType));
+    }
+    let malformed = |reason| Failure::new(reason).of_kind(ProblemKind::Malformed);
+    match serde_json::from_slice(body) {
+        Ok(Strict(object @ Value::Object(_))) => document::names::read("", &object).map_err(malformed),
+        Ok(_) => Err(malformed(t!("portal-not-object"))),
+        Err(error) => Err(malformed(verbund_texts::parse_error(&error.to_string()))),
     }
 }
 

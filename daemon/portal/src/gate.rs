@@ -69,14 +69,20 @@ impl Caller {
     }
 }
 
-/// Returns the client whose name and password a request has (RFC 7617). Fails if it has sent too many requests.
+/// Returns the name and the password in a request (RFC 7617).
+pub fn login(headers: &HeaderMap) -> Option<(String, String)> {
+    let (scheme, login) = headers.get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
+    let login = String::from_utf8(BASE64.decode(login.trim().as_bytes()).ok()?).ok()?;
+    let (name, password) = login.split_once(':').filter(|_| scheme.eq_ignore_ascii_case("basic"))?;
+    Some((name.to_owned(), password.to_owned()))
+}
+
+/// Returns the client whose name and password a request has. Fails if it has sent too many requests.
 pub fn admit(callers: &BTreeMap<String, Rc<Caller>>, headers: &HeaderMap) -> Result<Rc<Caller>, Failure> {
     let known = || {
-        let (scheme, login) = headers.get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
-        let login = String::from_utf8(BASE64.decode(login.trim().as_bytes()).ok()?).ok()?;
-        let (name, password) = login.split_once(':').filter(|_| scheme.eq_ignore_ascii_case("basic"))?;
+        let (name, password) = login(headers)?;
         let given = sha256(password.as_bytes());
-        callers.get(name).filter(|caller| verify_slices_are_equal(&given.0, &caller.secret.0).is_ok())
+        callers.get(&name).filter(|caller| verify_slices_are_equal(&given.0, &caller.secret.0).is_ok())
     };
     let caller = known().ok_or_else(|| Failure::new(t!("portal-login")).of_kind(ProblemKind::Unauthenticated))?;
     if caller.rate.allows(Instant::now()) {

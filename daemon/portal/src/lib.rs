@@ -11,6 +11,8 @@ mod broker;
 mod config;
 mod events;
 mod exchange;
+#[cfg(feature = "fuzzing")]
+pub mod fuzzing;
 mod gate;
 mod listen;
 mod store;

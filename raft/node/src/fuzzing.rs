@@ -74,7 +74,7 @@ fn append(vote: Vote, previous: u64) -> AppendEntries {
         Body::Founding { membership, directive },
     ];
 
-    let id = |offset| codec::log_id(3, 1, previous + offset);
+    let id = |offset: u64| codec::log_id(3, 1, previous + offset);
     let entry = |(offset, body)| Entry { log_id: id(offset), payload: Payload { body, basis: 5 } };
     let entries = (1..).zip(bodies).map(entry).collect();
     AppendEntries { vote, prev_log_id: Some(id(0)), entries, leader_commit: Some(id(0)) }
