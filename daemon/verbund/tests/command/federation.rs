@@ -48,19 +48,8 @@ fn commands_work_from_founding_to_node_replacement() {
     // Found the federation, with the address of its API.
     let (peers, api) = (format!("127.0.0.1:{}", nord.peers), format!("api=127.0.0.1:{}", nord.admin));
     let data = cli.text("nord/data");
-    let mut found = vec![
-        "found",
-        "--timings",
-        "quick",
-        "--name",
-        "dvc",
-        "--threshold",
-        "2",
-        "--organisation",
-        "dataport",
-        "--site",
-        "nord",
-    ];
+    let mut found = vec!["found", "--name", "dvc", "--threshold", "2", "--organisation", "dataport", "--site", "nord"];
+    found.extend(["--timings", "quick"]);
     found.extend(["--role", "koordinierungsstelle", "--role", "plattformbetreiber", "--land", "DE-SH"]);
     found.extend(["--administrator", "anna", "--administrator-key", &anna, "--address", &peers, "--address", &api]);
     found.extend(["--coordinator", &coordinators[0], "--coordinator", &coordinators[1], "--data-dir", &data]);

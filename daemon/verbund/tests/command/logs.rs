@@ -46,19 +46,8 @@ pub fn two_sites(cli: &UserCli) -> ([Site; 2], [Running; 2]) {
     let (anna, bert) = (cli.key("user", "anna"), cli.key("user", "bert"));
     let (nord, sued) = (Site::new(cli, "nord"), Site::new(cli, "sued"));
     let (peers, data) = (format!("127.0.0.1:{}", nord.peers), cli.text("nord/data"));
-    let mut found = vec![
-        "found",
-        "--timings",
-        "quick",
-        "--name",
-        "dvc",
-        "--threshold",
-        "2",
-        "--organisation",
-        "dataport",
-        "--site",
-        "nord",
-    ];
+    let mut found = vec!["found", "--name", "dvc", "--threshold", "2", "--organisation", "dataport", "--site", "nord"];
+    found.extend(["--timings", "quick"]);
     found.extend(["--role", "koordinierungsstelle", "--role", "plattformbetreiber", "--role", "softwarebetreiber"]);
     found.extend(["--land", "DE-SH", "--administrator", "anna", "--administrator-key", &anna, "--address", &peers]);
     found.extend(["--coordinator", &coordinators[0], "--coordinator", &coordinators[1], "--data-dir", &data]);

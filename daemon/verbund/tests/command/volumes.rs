@@ -11,19 +11,8 @@ pub fn federation(cli: &UserCli) -> (Site, Running) {
     let (coordinator, anna) = (cli.key("coordinator", "c1"), cli.key("user", "anna"));
     let nord = Site::new(cli, "nord");
     let (peers, data) = (format!("127.0.0.1:{}", nord.peers), cli.text("nord/data"));
-    let mut found = vec![
-        "found",
-        "--timings",
-        "quick",
-        "--name",
-        "dvc",
-        "--threshold",
-        "1",
-        "--organisation",
-        "dataport",
-        "--site",
-        "nord",
-    ];
+    let mut found = vec!["found", "--name", "dvc", "--threshold", "1", "--organisation", "dataport", "--site", "nord"];
+    found.extend(["--timings", "quick"]);
     found.extend(["--role", "koordinierungsstelle", "--role", "plattformbetreiber", "--role", "softwarebetreiber"]);
     found.extend(["--land", "DE-SH", "--administrator", "anna", "--administrator-key", &anna, "--address", &peers]);
     found.extend(["--coordinator", &coordinator, "--data-dir", &data]);
