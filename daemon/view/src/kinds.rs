@@ -259,6 +259,11 @@ fn order_state(order: &Resource) -> String {
     from_resource(order).map_or_else(|_| text(&order.status["state"]), |order| crate::orders::state(&order))
 }
 
+fn availability(statement: &Resource) -> String {
+    let share = |_| decimal(&statement.status["availability"], numbers::percent);
+    from_resource(statement).map_or_else(share, |statement| crate::orders::availability(&statement))
+}
+
 fn entry_title(entry: &Resource) -> String {
     from_resource(entry).map(|entry: Entry| entry.title).unwrap_or_default()
 }
@@ -461,7 +466,7 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("page-provider": "/spec/provider"),
             column!("column-customer": "/spec/customer"),
             column!("column-net-costs": "/status/total", |total| decimal(total, numbers::euros)),
-            column!("column-availability": "/status/availability", |share| decimal(share, numbers::percent)),
+            column!("column-availability", availability),
             column!("column-closed": "/status/closed", yes),
         ],
         Kind::SealingKey => &[column!("column-key": "/spec/key")],

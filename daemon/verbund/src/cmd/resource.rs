@@ -162,7 +162,7 @@ async fn print_sorted(
     mut read: Read<Vec<Resource>>,
     field: Option<&str>,
 ) -> Result<Exit, Failure> {
-    complete(client, kind, &mut read.value).await?;
+    complete(client, kind, &mut read.value, read.age).await?;
     field.into_iter().for_each(|field| sort(&mut read.value, field));
     if app.output.is_csv() {
         return order::show::print_csv(client, &read.value).await.map(|()| Exit::Ok);
@@ -175,10 +175,10 @@ async fn print_sorted(
     Ok(Exit::Ok)
 }
 
-/// Adds to resources what the state does not record.
-async fn complete(client: &Client, kind: Kind, resources: &mut [Resource]) -> Result<(), Failure> {
+/// Adds to resources what the state does not record. A stale state has an `age`, and statements do not count that time.
+async fn complete(client: &Client, kind: Kind, resources: &mut [Resource], age: Option<u64>) -> Result<(), Failure> {
     note_silence(client, kind, resources).await;
-    let now = now();
+    let now = now().saturating_sub(age.unwrap_or(0));
     resources.iter_mut().filter(|_| kind == Kind::Statement).try_for_each(|one| statement::refresh(one, now))
 }
 
@@ -199,7 +199,7 @@ pub async fn print_one(app: &App, client: &Client, kind: Kind, name: &str) -> Re
     let Some(mut read) = client.get(kind, name).await? else {
         return Err(missing(client, kind, name).await);
     };
-    complete(client, kind, std::slice::from_mut(&mut read.value)).await?;
+    complete(client, kind, std::slice::from_mut(&mut read.value), read.age).await?;
     match app.output.format() {
         Format::Csv => return order::show::print_csv(client, &[read.value]).await.map(|()| Exit::Ok),
         Format::Json | Format::Yaml if kind == Kind::Order => order::show::unseal(client, &mut read.value).await?,
