@@ -1,8 +1,8 @@
 //! A node: its log, and the crate's voter. A case can leave out one of the voter's rules.
 
 use verbund_lease::{
-    Answer, Closing, Generation, Incarnation, Memory, OpenLease, Refusal, Renewal, Statement, Tick, View, Voter,
-    VoterIdentity,
+    Answer, Closing, ExpiryReport, Generation, Incarnation, Memory, OpenLease, Refusal, Renewal, Statement, Tick, View,
+    Voter, VoterIdentity,
 };
 use verbund_model::{FederationId, NodeId};
 
@@ -128,6 +128,11 @@ impl Node {
             self.newest = renewal.incarnation;
         }
         Some(Answer { renewal: renewal.clone(), ..answer })
+    }
+
+    pub fn report(&mut self, log: &Log, now: Tick) -> ExpiryReport {
+        let local = self.local_state(log);
+        ExpiryReport { age: 0, expiries: self.voter.expiries(&local.view(), now) }
     }
 
     /// Returns the generation that is open in this node's state.

@@ -47,6 +47,15 @@ fn replacing_a_refused_generation_is_safe() {
     assert_safe("in place", Case { in_place: true, stale_reads: true, ticks: 2, left, ..Case::new() });
 }
 
+/// The agent keeps its lease across the replacement, while voters that have not seen it still grant the old generation.
+#[test]
+fn keeping_the_lease_across_a_replacement_is_safe() {
+    let left = Left { verdicts: 1, renewals: 1, opens: 1, ..Left::default() };
+    let only =
+        |_: &World, action: &Action| !matches!(action, Action::Commit { quorum, .. } if quorum.nodes().count() > 2);
+    assert_safe("in place, lag", Case { terms: SHORT, in_place: true, lag: true, ticks: 2, left, only, ..Case::new() });
+}
+
 /// One voter's clock gains a tick on the others. The margin is one tick.
 #[test]
 fn margin_covers_a_fast_clock() {

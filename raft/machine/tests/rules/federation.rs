@@ -26,6 +26,10 @@ pub struct Federation {
     session: u64,
 }
 
+/// A point in a federation's log, to which a test can return.
+#[allow(dead_code)] // each test binary uses its part
+pub struct Bookmark(State, u64, Millis, BTreeMap<KeyId, (u64, u64)>);
+
 /// A site that requested admission.
 pub struct Asking {
     pub hash: Hash,
@@ -96,6 +100,17 @@ impl Federation {
         self.clock = time;
         self.session += 1;
         self.sessions.clear();
+    }
+
+    #[allow(dead_code)] // each test binary uses its part
+    pub fn bookmark(&self) -> Bookmark {
+        Bookmark(self.state.clone(), self.index, self.clock, self.sessions.clone())
+    }
+
+    /// Undoes all entries since the bookmark.
+    #[allow(dead_code)] // each test binary uses its part
+    pub fn rewind(&mut self, bookmark: Bookmark) {
+        Bookmark(self.state, self.index, self.clock, self.sessions) = bookmark;
     }
 
     pub fn statements(&self) -> Statements {

@@ -1,5 +1,6 @@
 //! Random losses, returns, moves and delays lose no acknowledged row (I17). The log is real. Agents and databases are a model
-//! that follows data.md, and sees the log late.
+//! that follows data.md, and sees the log late. From any of these states, a calm network leads to a database that acknowledges
+//! rows and has a current standby.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,13 +9,17 @@ use verbund_model::{ClusterName, Command};
 
 use crate::country::ended;
 use crate::databases::{CLUSTERS, Scene, site_of};
+use crate::random_placements::calm;
 use crate::support::build::name;
 use crate::support::random::Random;
 
 const STEPS: usize = 400;
+/// The number of steps between two checks of healing.
+const CALM_INTERVAL: usize = 20;
+const CALM_ROUNDS: usize = 20;
 
 /// A site with its agent and its database.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Site {
     rows: BTreeSet<usize>,
     /// The log as the agent saw it last.
@@ -149,20 +154,69 @@ impl World {
             self.write(&name(cluster), 3 * number + offset);
         }
     }
+
+    fn check_rows(&self) -> Result<(), String> {
+        let log = self.scene.log();
+        let lacking = self.acknowledged.difference(&self.sites[&log.primary].rows).next();
+        lacking.map_or(Ok(()), |row| Err(format!("{} lacks row {row}; {log:?}", log.primary)))
+    }
+
+    /// Checks that a calm network heals the database, and undoes all of it.
+    fn check_healing(&mut self, replans: bool) -> Result<(), String> {
+        let bookmark = self.scene.country.f.bookmark();
+        let before = (self.sites.clone(), self.acknowledged.clone(), self.promotions);
+        self.heal(replans)?;
+
+        self.scene.country.f.rewind(bookmark);
+        (self.sites, self.acknowledged, self.promotions) = before;
+        Ok(())
+    }
+
+    fn heal(&mut self, replans: bool) -> Result<(), String> {
+        self.sites.values_mut().for_each(|site| site.connected = true);
+        for round in 0..CALM_ROUNDS {
+            calm::lead(&mut self.scene.country, replans)?;
+            for cluster in CLUSTERS {
+                self.reconcile(&name(cluster));
+                for report in std::mem::take(&mut self.sites.get_mut(&name::<ClusterName>(cluster)).unwrap().outbox) {
+                    self.scene.report(cluster, report);
+                }
+            }
+
+            let (log, row) = (self.scene.log(), 3 * STEPS + round);
+            self.write(&log.primary, row);
+            self.check_rows()?;
+            if log.serving && log.current().is_some() && self.acknowledged.contains(&row) {
+                return Ok(());
+            }
+        }
+        Err(format!("the database does not heal: {:?}; {:?}", self.scene.log(), self.scene.country.placement("w")))
+    }
 }
 
-/// Returns the number of promotions. Fails at the first step after which the primary lacks an acknowledged row.
-fn run(seed: u64, obeys_rule_2: bool) -> Result<usize, String> {
+/// The rule that a positive control leaves out.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Without {
+    Nothing,
+    Rule2,
+    /// The leader does not replan once the network is calm.
+    Replanning,
+}
+
+/// Returns the number of promotions. Fails at the first step after which the primary lacks an acknowledged row, or the database
+/// does not heal.
+fn run(seed: u64, without: Without) -> Result<usize, String> {
     let sites = CLUSTERS.iter().map(|cluster| (name(cluster), Site { connected: true, ..Site::default() })).collect();
+    let obeys_rule_2 = without != Without::Rule2;
     let mut world =
         World { scene: Scene::current(), sites, acknowledged: BTreeSet::new(), promotions: 0, obeys_rule_2 };
     CLUSTERS.iter().for_each(|cluster| world.reconcile(&name(cluster)));
     let mut random = Random::new(seed);
     for number in 0..STEPS {
         world.step(&mut random, number);
-        let primary = world.scene.log().primary;
-        if let Some(row) = world.acknowledged.difference(&world.sites[&primary].rows).next() {
-            return Err(format!("step {number}: {primary} lacks row {row}; {:?}", world.scene.log()));
+        world.check_rows().map_err(|why| format!("step {number}: {why}"))?;
+        if (number + 1).is_multiple_of(CALM_INTERVAL) {
+            world.check_healing(without != Without::Replanning).map_err(|why| format!("after step {number}: {why}"))?;
         }
     }
     Ok(world.promotions - 1)
@@ -173,14 +227,14 @@ fn setting(variable: &str) -> Option<u64> {
 }
 
 #[test]
-fn no_acknowledged_row_is_lost() {
+fn database_heals_and_loses_no_acknowledged_row() {
     let (first, runs) = (
         setting("VERBUND_SEED").unwrap_or(1),
         setting("VERBUND_CASES").map_or(60, |cases| cases.div_ceil(STEPS as u64)),
     );
     let mut promotions = 0;
     for seed in first..first + runs {
-        promotions += run(seed, true).unwrap_or_else(|lost| {
+        promotions += run(seed, Without::Nothing).unwrap_or_else(|lost| {
             panic!("{lost}\nrepeat: VERBUND_SEED={seed} VERBUND_CASES=1 cargo test --workspace --test rules random_databases")
         });
     }
@@ -189,5 +243,10 @@ fn no_acknowledged_row_is_lost() {
 
 #[test]
 fn row_is_lost_without_rule_2() {
-    assert!((1..=60).any(|seed| run(seed, false).is_err()));
+    assert!((1..=60).any(|seed| run(seed, Without::Rule2).is_err_and(|why| why.contains("lacks row"))));
+}
+
+#[test]
+fn database_stays_down_if_the_leader_does_not_replan() {
+    assert!((1..=60).any(|seed| run(seed, Without::Replanning).is_err_and(|why| why.contains("does not heal"))));
 }

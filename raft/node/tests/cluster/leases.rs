@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use verbund_keys::{Signer, SoftwareKey};
-use verbund_lease::{Generation, Incarnation, Nonce, Refused, Renewal};
+use verbund_lease::{ExpiryReport, Generation, Incarnation, Nonce, Refused, Renewal, Standing};
 use verbund_model::resource::{Action, SignedFinding, Timings, UserRole, VoterFinding};
 use verbund_model::{Accepted, Algorithm, Command, Outcome};
 use verbund_node::NodeHandle;
@@ -216,6 +216,63 @@ async fn voter_answers_renewals_while_it_writes_a_refusal() {
         () = confirmed => panic!("the voter confirmed the end of the lease before its refusal was on disk"),
         done = tokio::time::timeout(TIMEOUT, answered) => done.expect("the voter must answer while it writes"),
     }
+}
+
+/// Waits until the leader has a report of each voter, and returns the voters that refuse the lease.
+async fn refusing(cluster: &Cluster) -> Vec<verbund_model::NodeId> {
+    for _ in 0..600 {
+        let reports = cluster.node(cluster.leader().await).expiry_reports().await;
+        let expired = |report: &ExpiryReport| report.expiries.values().any(|expiry| expiry.wait == 0);
+        if reports.values().filter(|report| expired(report)).count() == 3 {
+            let refuses = |report: &ExpiryReport| report.expiries.values().any(|expiry| expiry.refused);
+            return reports.iter().filter(|(_, report)| refuses(report)).map(|(voter, _)| *voter).collect();
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    }
+    panic!("the leader does not learn that the lease has expired at all voters");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn leader_learns_of_a_followers_refusal_that_is_not_on_disk() {
+    let (cluster, _, _) = with_lease().await;
+    assert_eq!(refusing(&cluster).await, [], "a report must not cause a refusal");
+
+    let Running { id, node, .. } = cluster.running(cluster.follower().await);
+    let finding = ended();
+    let learnt = async {
+        while refusing(&cluster).await != [*id] {
+            tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+        }
+    };
+    tokio::select! {
+        said = node.find_on_stuck_disk(&finding) => panic!("the write must not end: {said:?}"),
+        done = tokio::time::timeout(TIMEOUT, learnt) => done.expect("the leader must learn of the refusal"),
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn new_timings_do_not_bring_a_dead_site_back() {
+    let (mut cluster, author, _) = with_lease().await;
+    let site = cluster.sites[2].domain.site.clone();
+    let _gone = cluster.kill(2).await;
+    cluster.leader().await;
+    let finding = VoterFinding::Unreachable { site: site.clone(), presence: 0 };
+    let statements = found(cluster.node(0), &finding, 2).await;
+    cluster.must(0, author.envelope(Command::SubmitVerdict { finding, statements })).await;
+
+    let timings = Timings { unreachable_after: 60_000, ..TIMINGS };
+    cluster.must(0, cluster.coordinator.envelope(Command::Propose { action: Action::SetTimings { timings } })).await;
+    for node in [cluster.node(0), cluster.node(1)] {
+        let followed = async {
+            while matches!(node.standings().await.get(&site), None | Some(Standing::Silent { .. })) {
+                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+            }
+        };
+        tokio::time::timeout(TIMEOUT, followed).await.expect("the voter must follow the new timings");
+    }
+
+    let said = cluster.node(0).find(&VoterFinding::Returned { site, presence: 1 }).await;
+    assert!(said.statements.is_empty(), "{said:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

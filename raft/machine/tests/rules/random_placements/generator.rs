@@ -164,7 +164,7 @@ impl Generator {
         country.chefs[number].clone()
     }
 
-    fn agent(&self, state: &State, cluster: &ClusterName) -> Option<Signer> {
+    pub fn agent(&self, state: &State, cluster: &ClusterName) -> Option<Signer> {
         self.signers.get(&state.cluster(cluster)?.value.agent).cloned()
     }
 
