@@ -12,8 +12,7 @@ use verbund_model::{ClusterName, SiteName};
 
 use crate::status::{NodeStatus, SiteStatus, Status};
 
-/// A site is reachable if one of its nodes sent something within this time. After a longer time without a message, the
-/// voters find it lost.
+/// A site is reachable if one of its nodes sent something within this time.
 pub const HEARD_MS: Millis = 2_000;
 /// A node that has sent nothing for longer than this counts as unresponsive.
 pub const SILENT_MS: Millis = 10_000;

@@ -11,6 +11,8 @@ use verbund_model::{ClusterName, FederationId, NodeId, OrgName, SiteName};
 
 use crate::language::Localised;
 
+/// The name of the note that a node is away, as announced. Its subject is the node.
+pub const NODE_AWAY: &str = "node-away";
 /// How long before its expiry a coordinator's key is reported, in milliseconds.
 pub const EXPIRES_SOON: Millis = 60 * 24 * 60 * 60 * 1000;
 /// The alarm that a cluster has exclusive workloads, but holds no lease.

@@ -12,6 +12,7 @@ use verbund_model::Command;
 use verbund_model::resource::{MembershipId, SignedFinding, VoterFinding};
 use verbund_model::view::Kind;
 
+use crate::absences::{Departures, is_postponed};
 use crate::port::{Port, Said};
 use crate::search::Search;
 use crate::tasks::{LocalObservations, Task, coordinators, ended_suspensions, lease_facts, tasks};
@@ -58,12 +59,19 @@ pub struct Controller<P> {
     /// When to search for due workloads again.
     due_at: Instant,
     search: Search,
+    departures: Departures,
 }
 
 impl<P: Port> Controller<P> {
     #[must_use]
     pub fn new(port: Arc<P>) -> Self {
-        Self { port, later: BTreeMap::new(), due_at: Instant::now(), search: Search::default() }
+        Self {
+            port,
+            later: BTreeMap::new(),
+            due_at: Instant::now(),
+            search: Search::default(),
+            departures: Departures::default(),
+        }
     }
 
     /// Runs until it is dropped. Does nothing while another node leads.
@@ -78,6 +86,7 @@ impl<P: Port> Controller<P> {
                 } else {
                     self.later.clear();
                     self.search = Search::default();
+                    self.departures = Departures::default();
                 }
             }
         };
@@ -91,7 +100,9 @@ impl<P: Port> Controller<P> {
         let now = Instant::now();
         self.later.retain(|_, later| later.at + MAX_RETRY_DELAY > now);
         let due = self.due(&state, now).await;
-        let all = tasks(&state, &observations).into_iter().chain(due);
+        let clock = self.port.now().max(state.time());
+        let urgent = tasks(&state, &observations).into_iter().filter(|task| !is_postponed(task, &state, clock));
+        let all = urgent.chain(self.departures.ended(&state, &observations, clock)).chain(due);
         let tasks: Vec<Task> = all.filter(|task| self.later.get(task).is_none_or(|later| later.at <= now)).collect();
         drop(state);
         let done = join_all(tasks.iter().map(|task| self.carry_out(task, &observations))).await;
@@ -147,6 +158,9 @@ impl<P: Port> Controller<P> {
             Task::Resume(name) => {
                 let (kind, name) = (Kind::Suspension, name.to_string());
                 self.port.say(Command::Delete { kind, name }).await
+            }
+            Task::EndAbsence(node) => {
+                self.port.say(Command::Delete { kind: Kind::NodeAbsence, name: node.to_string() }).await
             }
             Task::CloseMonth => self.port.say(Command::CloseMonth {}).await,
             Task::Replan(workload) => self.port.say(Command::Replan { workload: workload.clone() }).await,

@@ -10,6 +10,7 @@
 //! **Never in this crate**: a placement, the decision that there are enough votes (apply makes it), a key, or a clock of its
 //! own.
 
+mod absences;
 mod controller;
 mod port;
 mod search;

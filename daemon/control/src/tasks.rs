@@ -36,6 +36,8 @@ pub enum Task {
     Install(Hash),
     /// End a suspension whose time is over.
     Resume(SuspensionName),
+    /// End a node's announced absence.
+    EndAbsence(NodeId),
     /// Close the next statements whose month is over.
     CloseMonth,
 }

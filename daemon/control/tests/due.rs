@@ -3,6 +3,8 @@
 
 #![allow(clippy::unwrap_used)] // a panic fails the test
 
+#[path = "due/absences.rs"]
+mod absences;
 #[path = "../../../raft/machine/tests/rules/country.rs"]
 #[allow(dead_code, unused_imports)] // shared with the tests of the machine
 mod country;

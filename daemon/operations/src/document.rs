@@ -195,6 +195,10 @@ struct ChangeFields {
 /// keeps its site and the key of its agent, which the caller adds ([`RequestedChange::Cluster`]).
 pub fn requested(kind: Kind, name: &str, spec: &Value, origin: Origin<'_>) -> Result<Option<RequestedChange>, String> {
     let spec = spec.clone();
+    // The command first shows what will stop.
+    if kind == Kind::NodeAbsence {
+        return Err(t!("apply-use", command = "verbund node away"));
+    }
     if kind.written_from().is_some() {
         return written(kind, name, spec)
             .map(|resource| Some(RequestedChange::Commands(vec![Command::Apply { resource }])));

@@ -1,6 +1,7 @@
 //! Adds a node to one of the user's sites. [`prepare`] creates its key, and the change that requests its admission.
 //! [`enrol`] writes the result to its directory.
 
+pub mod away;
 pub mod lost;
 mod origin;
 

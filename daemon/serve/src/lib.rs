@@ -10,6 +10,7 @@
 //!                                                                              └▶ renewal of the node's certificate
 //! ```
 
+mod absences;
 mod administrators;
 mod agents;
 mod anchors;

@@ -30,7 +30,7 @@ use super::siem::Delivery;
 use super::standing::GivenUp;
 use super::start::waiting;
 use super::volumes::Volumes;
-use super::{administrators, authorities, coordinators, crypto, excluded};
+use super::{absences, administrators, authorities, coordinators, crypto, excluded};
 
 /// Sources of the status besides the node itself.
 pub struct About {
@@ -78,6 +78,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
     notes.extend(of_coordinators.notes);
     notes.extend(of_administrators.notes);
     notes.extend(excluded::recent(node, now));
+    notes.extend(absences::notes(&state, now));
     notes.extend(seen.ended_copies.iter().filter_map(ended_copy));
     let of_volumes = about.volumes.notices(&state);
     notes.extend(of_volumes.note);

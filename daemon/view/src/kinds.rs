@@ -447,6 +447,7 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-updates": "/spec/updates/server"),
         ],
         Kind::ClusterAddresses => &[column!("column-addresses": "/spec/addresses", by_network)],
+        Kind::NodeAbsence => &[column!("column-until": "/spec/until", time)],
         Kind::OrganisationKey => &[column!("column-key": "/spec/key")],
         Kind::CatalogueVersion => &[
             column!("page-provider": "/spec/organisation"),

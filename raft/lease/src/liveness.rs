@@ -7,8 +7,8 @@ use verbund_model::{NodeId, SiteName};
 
 use crate::Tick;
 
-/// How long a site may be away for an announced restart before it counts as unreachable, in milliseconds. A daemon can stop,
-/// start and replay its log in this time. It is no longer than an exclusive workload waits for its lease to end.
+/// The least time that a site may be away for an announced restart before it counts as unreachable, in milliseconds. A daemon can
+/// stop, start and replay its log in this time. Slower timings allow more ([`verbund_model::resource::Timings::restart`]).
 pub const RESTART: u64 = 10_000;
 
 /// When a site becomes unreachable, and when it has returned. All times are in milliseconds.

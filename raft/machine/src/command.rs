@@ -1,5 +1,6 @@
 //! The commands, each with its rules. A command completes all checks before it changes anything.
 
+mod absence;
 mod administrator;
 mod admission;
 mod appointment;
@@ -49,6 +50,7 @@ mod veto;
 mod workload;
 mod workload_form;
 
+pub(crate) use absence::AwayPeriod;
 pub use catalogue::offer_of;
 pub(crate) use planning::sound_plan;
 pub(crate) use timings::check_timings;

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use verbund_model::resource::Millis;
 use verbund_model::{Hash, KeyId, NodeId, OrgName, SiteName, WorkloadName};
 
+use crate::command::AwayPeriod;
 use crate::coordinators::{Loss, Proof};
 use crate::index::Index;
 use crate::log::{LogId, Membership};
@@ -182,6 +183,7 @@ verbund_model::kinds!(tables! {
     proofs: Proof,
     losses: Loss,
     last_owners: LastOwner,
+    away_periods: AwayPeriod,
     gaps: GapEnd,
 });
 

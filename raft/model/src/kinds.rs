@@ -307,6 +307,12 @@ macro_rules! kinds {
                     "unmeasuredMillis", "availability", "meter"
                 ] times ["until"]
             }
+            /// The announced absence of a node, named by the node's id.
+            NodeAbsence: $crate::resource::NodeAbsence {
+                "absences", "the absence of node", 69;
+                absences, absence: $crate::NodeId = |absence| absence.node;
+                status [] times ["until"]
+            }
         }
     };
 }
@@ -329,6 +335,7 @@ macro_rules! written_kinds {
             SealingKey: $crate::resource::PublicSealingKey, 6, holder;
             SealedSignature: $crate::resource::SealedSignature, 6, name;
             OrganisationKey: $crate::resource::OrganisationKey, 6, organisation;
+            NodeAbsence: $crate::resource::NodeAbsence, 7, node;
         }
     };
 }

@@ -2,6 +2,8 @@
 //! may be away for longer than the time after which an unresponsive site is lost. Meanwhile, the workloads of its site are not
 //! moved or restarted, whether it leads or not. A daemon that does not return, or that was killed, counts as lost.
 
+mod absences;
+
 use std::time::{Duration, Instant};
 
 use verbund_kit::placements::{self, All};

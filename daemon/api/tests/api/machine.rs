@@ -314,7 +314,7 @@ async fn resources_match_the_description() {
             &of_crypto,
             &[Kind::EvidenceReview, Kind::Task, Kind::Suspension, Kind::CoordinatorName],
             &[Kind::Replication, Kind::Zone, Kind::ClusterAddresses, Kind::SealingKey, Kind::SealedSignature],
-            &[Kind::OrganisationKey, Kind::CatalogueVersion, Kind::Order, Kind::Statement],
+            &[Kind::OrganisationKey, Kind::CatalogueVersion, Kind::Order, Kind::Statement, Kind::NodeAbsence],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

@@ -328,6 +328,10 @@ fn sealed_signature() -> SealedSignature {
     SealedSignature { name: hash, draft: hash, signer, number: 1, coordinator_set_version: 1, ciphertext, recipients }
 }
 
+const fn absence() -> NodeAbsence {
+    NodeAbsence { node: NodeId(1), until: 1, accept_quorum_loss: false }
+}
+
 fn cluster_addresses() -> ClusterAddresses {
     read(json!({"cluster": "c", "addresses": {"internet": ["192.0.2.1", "2001:db8::1"]}}))
 }
@@ -389,6 +393,7 @@ fn commands() -> Vec<Command> {
         Command::Apply { resource: WrittenResource::SealingKey(sealing_key()) },
         Command::Apply { resource: WrittenResource::SealedSignature(sealed_signature()) },
         Command::Apply { resource: WrittenResource::OrganisationKey(ordering::organisation_key()) },
+        Command::Apply { resource: WrittenResource::NodeAbsence(absence()) },
         Command::Order { name: name("w"), step: ordering::steps().remove(0) },
         Command::CloseMonth {},
         Command::ReportDatabase { cluster: name("c"), workload: name("w"), report: database_reports().remove(0) },
@@ -749,6 +754,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::OrganisationKey(held(ordering::organisation_key())));
     objects.push(Object::CatalogueVersion(held(ordering::catalogue_version())));
     objects.push(Object::Order(held(ordering::order())));
+    objects.push(Object::NodeAbsence(held(absence())));
     objects.push(Object::Statement(held(ordering::statement())));
     let beside = [None, Some(Hash([3; 32])), None];
     objects.extend(orders().into_iter().zip(beside).map(|both| Object::Directive(held(recorded(both)))));

@@ -164,6 +164,10 @@ fn command_told(state: &State, command: &Command) -> String {
         C::Apply { resource: WrittenResource::OrganisationKey(key) } => {
             t!("did-order-key", organisation = key.organisation.as_str(), count = key.holders.len())
         }
+        C::Apply { resource: WrittenResource::NodeAbsence(absence) } => {
+            t!("did-node-away", node = absence.node.to_string(), until = local(absence.until))
+        }
+        C::Delete { kind: Kind::NodeAbsence, name } => t!("did-node-back", node = name.as_str()),
         C::Order { name, step } => t!("did-order", order = name.as_str(), step = crate::order::step_word(step)),
         C::CloseMonth {} => t!("did-close-month"),
         C::Delete { kind: Kind::Suspension, name } => t!("did-end-suspension", name = name.as_str()),

@@ -1,7 +1,7 @@
 //! Sites and nodes that need attention: lost, unresponsive, or not started yet.
 
 use verbund_api::Status;
-use verbund_api::status::{Loss, NodeStatus, SiteStatus};
+use verbund_api::status::{Loss, NODE_AWAY, NodeStatus, SiteStatus};
 use verbund_join::CA_ENDED;
 use verbund_join::client::CLOCKS_DIFFER;
 use verbund_model::resource::Standing;
@@ -46,8 +46,11 @@ fn of_site(status: &Status, site: &SiteStatus, no_quorum: bool, all: &mut Vec<St
         |of: &str| status.warnings.iter().any(|one| one.name == of && one.subject.as_deref() == Some(&*subject));
     let (clock, ca) = (warned(CLOCKS_DIFFER), warned(CA_ENDED));
     for node in site.nodes.iter().filter(|node| !status.answers(node)) {
-        // Those warnings already contain the remedy.
+        let subject = Some(format!("node {}", node.node));
+        let is_away = status.notes.iter().any(|note| note.name == NODE_AWAY && note.subject == subject);
         let text = match () {
+            () if is_away => t!("status-node-away", node = node.node.to_string(), site = name.as_str()),
+            // Those warnings already contain the remedy.
             () if ca => t!("status-silent-ca", node = node.node.to_string(), site = name.as_str()),
             () if clock => t!("status-silent-clock", node = node.node.to_string(), site = name.as_str()),
             () => silent(site, node, no_quorum),

@@ -8,7 +8,7 @@ use verbund_model::resource::{Address, OrgRole, UserRole};
 use verbund_model::{NodeId, OrgName, PolicyName, PublicKey, SiteName, UserId};
 
 use super::values::{org_role, public_key, user_role};
-use super::{ConfigFile, Confirm, Exclude, HashPrefix, Leave, Suspend};
+use super::{ConfigFile, Confirm, Exclude, HashPrefix, Leave, Span, Suspend};
 
 /// `org`
 #[derive(Subcommand)]
@@ -167,6 +167,22 @@ pub enum NodeCommand {
         node: NodeId,
         #[command(flatten)]
         confirm: Confirm,
+    },
+    Away {
+        #[arg(value_name = "NODE")]
+        node: NodeId,
+        #[arg(long = "for", value_name = "TIME")]
+        span: Span,
+        #[arg(long)]
+        dry_run: bool,
+        #[arg(long)]
+        accept_quorum_loss: bool,
+        #[command(flatten)]
+        confirm: Confirm,
+    },
+    Back {
+        #[arg(value_name = "NODE")]
+        node: NodeId,
     },
     ReplaceVoter {
         #[arg(value_name = "NODE")]

@@ -1,4 +1,4 @@
-//! `verbund node add` and `verbund node replace`, `verbund update node` and `verbund delete node`: nodes of your
+//! `verbund node add`, `away`, `back` and `replace`, `verbund update node` and `verbund delete node`: nodes of your
 //! site, and the replacement of a lost voter.
 
 use std::path::Path;
@@ -9,7 +9,7 @@ use verbund_model::{Accepted, Command, NodeId};
 use verbund_operations::changes::change;
 use verbund_operations::local_site::keys_directory;
 use verbund_operations::next_step::quoted;
-use verbund_operations::node::{New, enrol, lost, prepare};
+use verbund_operations::node::{New, away, enrol, lost, prepare};
 
 use crate::app::App;
 use crate::cli::NodeCommand;
@@ -44,6 +44,28 @@ pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
         NodeCommand::Remove { node, confirm } => {
             app.confirm(&t!("confirm-remove-node", node = node.to_string()), confirm.yes)?;
             (t!("about-remove-node", node = node.to_string()), Command::RemoveNode { node })
+        }
+        NodeCommand::Away { node, span, dry_run, accept_quorum_loss, confirm } => {
+            let outlook = away::Outlook::read(&client, node, span.millis()).await?;
+            if dry_run {
+                app.output.value(&outlook, || outlook.text() + "\n")?;
+                return outlook.check(accept_quorum_loss).map(|()| Exit::Ok);
+            }
+            say(&outlook.text());
+            outlook.check(accept_quorum_loss)?;
+            app.confirm(&t!("confirm-node-away", node = node.to_string()), confirm.yes)?;
+            return app.change(&client, outlook.announcement(&client, accept_quorum_loss).await?).await;
+        }
+        NodeCommand::Back { node } => {
+            let (kind, name) = (Kind::NodeAbsence, node.to_string());
+            // The absence may have ended by itself, which a script cannot know.
+            if client.get(kind, &name).await?.is_none() {
+                let version = client.get(Kind::Node, &name).await?.map(|read| read.value.metadata.resource_version);
+                let version = version.ok_or_else(|| away::unknown(node))?;
+                app.output.value(&Accepted::Unchanged { version }, || t!("away-none", node = name.as_str()) + "\n")?;
+                return Ok(Exit::Ok);
+            }
+            (t!("about-node-back", node = name.as_str()), Command::Delete { kind, name })
         }
         NodeCommand::ReplaceVoter { lost, accept_running_node, confirm } => {
             let status = client.status().await?;

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used)] // a test that cannot go on fails
 
+mod absences;
 mod administrators;
 mod admissions;
 mod appointments;

@@ -82,6 +82,7 @@ fn of_everything() -> Country {
     country.f.act(&first, Command::ReviewEvidence { name: name("c5-nord"), accepted: true, reason: String::new() });
     country.f.act(&first, crate::tasks::apply(&crate::tasks::task(&country, Some("kost"))));
     country.f.act(&first, crate::suspensions::apply(&crate::suspensions::suspension("alarm", &[], &["site-b"], None)));
+    country.f.act(&ada, crate::absences::accepting(&country, 0, 10));
     country.f.act(&first, crate::reasons::named(first.id, "Leitstelle"));
     country.f.act(&first, crate::sealing::register(&first, second.key.clone()));
     country.f.act(&first, crate::sealing::apply(crate::sealing::signature(&country, &first, 1)));

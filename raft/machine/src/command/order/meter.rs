@@ -8,7 +8,7 @@ use verbund_model::catalogue::{
 use verbund_model::local::Month;
 use verbund_model::phrase::{self};
 use verbund_model::resource::{CopyPhase, CopyRole, Incident, Millis, PlacedCopy};
-use verbund_model::{Accepted, Command, Refusal, UnitName, WorkloadName};
+use verbund_model::{Accepted, Command, Refusal, SiteName, UnitName, WorkloadName, WrittenResource};
 
 use crate::command::offer_form::between;
 use crate::command_context::{CommandContext, Decision, invalid, within};
@@ -40,6 +40,10 @@ impl State {
         Some(statement)
     }
 
+    fn workloads_at(&self, site: &SiteName) -> impl Iterator<Item = WorkloadName> + use<'_> {
+        self.clusters_of(site).flat_map(|cluster| self.index.copies.of(&cluster))
+    }
+
     fn copies_of(&self, workload: &WorkloadName) -> &[PlacedCopy] {
         self.placement(workload).map_or(&[], |found| &found.value.copies)
     }
@@ -60,9 +64,10 @@ impl CommandContext<'_> {
                 Object::Workload(held) => add(&held.value.name),
                 Object::Secret(held) => add(&held.value.workload),
                 Object::Placement(held) => add(&held.value.workload),
-                Object::Presence(held) => {
-                    let clusters = self.state.clusters_of(&held.value.site);
-                    clusters.flat_map(|cluster| self.state.index.copies.of(&cluster)).for_each(|name| add(&name));
+                Object::Presence(held) => self.state.workloads_at(&held.value.site).for_each(|name| add(&name)),
+                Object::NodeAbsence(held) => {
+                    let node = self.state.node(&held.value.node).into_iter();
+                    node.flat_map(|node| self.state.workloads_at(&node.value.site)).for_each(|name| add(&name));
                 }
                 _ => {}
             }
@@ -164,7 +169,10 @@ impl CommandContext<'_> {
         let workload = order.shared_workload.as_ref().unwrap_or(&order.name);
         let is_up = |copy: &PlacedCopy| {
             let is_gone = self.is_lost(&copy.cluster) || self.state.is_at_excluded_site(&copy.cluster);
-            copy.role == CopyRole::Active && copy.phase == CopyPhase::Ready && !is_gone
+            // No verdict shows that an exclusive copy stops while its site is away.
+            let site = self.state.cluster(&copy.cluster).map(|cluster| &cluster.value.site);
+            let lacks_lease = copy.generation > 0 && site.is_some_and(|site| self.state.is_away(site, self.now));
+            copy.role == CopyRole::Active && copy.phase == CopyPhase::Ready && !is_gone && !lacks_lease
         };
         // Deleting the workload must not hide an outage.
         let was_measured = |before: &Meter| before.version == order.version && before.health != Health::Unmeasured;
@@ -185,6 +193,7 @@ impl CommandContext<'_> {
             | C::Relocate { .. }
             | C::Failback { .. }
             | C::StartDrill { .. }
+            | C::Apply { resource: WrittenResource::NodeAbsence(_) }
                 if before.health == Health::Up =>
             {
                 self.now + PLANNED_DOWNTIME

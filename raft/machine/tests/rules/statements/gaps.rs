@@ -209,3 +209,21 @@ fn unmeasured_time_survives_a_snapshot() {
         assert_eq!(held.value, market.statement(text));
     }
 }
+
+#[test]
+fn announced_absence_is_planned_downtime_for_an_exclusive_workload() {
+    for (mode, minutes) in [(EXCLUSIVE, 1), (PARALLEL, 0)] {
+        let mut market = active(7, mode);
+        let country = &mut market.country;
+        let placed = country.f.state.placements().flat_map(|held| &held.value.copies).find(|copy| copy.epoch > 0);
+        let cluster = placed.unwrap().cluster.as_str();
+        let site = ["c-nord", "c-site-b", "c-site-c"].iter().position(|one| *one == cluster).unwrap();
+
+        country.f.act(&country.chefs[site].clone(), crate::absences::accepting(country, site, 5));
+        country.f.clock += 60_000;
+        country.f.act(&country.node(0), crate::absences::back(country, site));
+
+        let april = april_after(market);
+        assert_eq!((april.planned_downtime_millis / 60_000, april.downtime_millis), (minutes, 0));
+    }
+}

@@ -1,0 +1,57 @@
+//! Announced absences of nodes: the leader leaves their sites alone, and ends each absence when it is over.
+
+use std::collections::BTreeSet;
+
+use verbund_lease::{RECENT, Standing};
+use verbund_machine::State;
+use verbund_model::resource::{Millis, VoterFinding};
+use verbund_model::{ClusterName, NodeId, SiteName};
+
+use crate::tasks::{LocalObservations, Task};
+
+/// Returns true if a task would find a site lost, or end one of its leases, although it is away as announced.
+pub(crate) fn is_postponed(task: &Task, state: &State, now: Millis) -> bool {
+    let site = match task {
+        Task::Ask(VoterFinding::Unreachable { site, .. }) => Some(site),
+        Task::Ask(VoterFinding::LeaseEnded { cluster, .. }) => state.cluster(cluster).map(|held| &held.value.site),
+        _ => None,
+    };
+    site.is_some_and(|site| state.is_away(site, now))
+}
+
+/// The absences during which this leader saw the site fall silent, by node and version. If a new leader misses that, the absence
+/// ends by its time.
+#[derive(Debug, Default)]
+pub(crate) struct Departures(BTreeSet<(NodeId, u64)>);
+
+impl Departures {
+    /// Returns the tasks that end absences: their time is over, or their site has gone and returned.
+    pub(crate) fn ended(&mut self, state: &State, observations: &LocalObservations, now: Millis) -> Vec<Task> {
+        let before = std::mem::take(&mut self.0);
+        let mut ended = Vec::new();
+        for held in state.absences() {
+            let (node, key) = (held.value.node, (held.value.node, held.version));
+            let site = state.node(&node).map(|node| &node.value.site);
+            let standing = site.and_then(|site| observations.standings.get(site));
+
+            let has_gone =
+                before.contains(&key) || matches!(standing, Some(Standing::Silent { .. } | Standing::Returning { .. }));
+            self.0.extend(has_gone.then_some(key));
+
+            let is_back = standing == Some(&Standing::Reachable)
+                && site.is_some_and(|site| agents_are_back(state, observations, site));
+            if held.value.until <= now || (has_gone && is_back) {
+                ended.push(Task::EndAbsence(node));
+            }
+        }
+        ended
+    }
+}
+
+/// Returns true if the agents renew all open leases of a site. An agent may start minutes after its daemon, and its lease would
+/// end with the absence.
+fn agents_are_back(state: &State, observations: &LocalObservations, site: &SiteName) -> bool {
+    let is_open = |cluster: &ClusterName| state.lease(cluster).is_some_and(|lease| lease.value.open);
+    let asks = |cluster: ClusterName| observations.asked.get(&cluster).is_some_and(|age| *age <= RECENT);
+    state.clusters_of(site).filter(is_open).all(asks)
+}

@@ -1,0 +1,110 @@
+//! The leader leaves a site alone while it is away as announced, and ends the absence.
+
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use verbund_control::{Controller, LocalObservations, Port, Said};
+use verbund_lease::Standing;
+use verbund_machine::State;
+use verbund_model::resource::{Millis, NodeAbsence, SignedFinding, VoterFinding};
+use verbund_model::{Command, WrittenResource};
+
+use crate::Node;
+use crate::country::Country;
+use crate::support::build::name;
+
+const AWAY: Millis = 600_000;
+const SILENT: Standing = Standing::Silent { since: 0 };
+
+/// A leader whose voters confirm every finding.
+struct Leader {
+    node: Node,
+    /// The status of `site-b`, and whether its agent asks for its lease.
+    sees: Mutex<(Standing, bool)>,
+}
+
+impl Port for Leader {
+    fn leads(&self) -> bool {
+        true
+    }
+
+    fn state(&self) -> Arc<State> {
+        self.node.state()
+    }
+
+    fn now(&self) -> Millis {
+        self.node.now()
+    }
+
+    async fn observations(&self) -> LocalObservations {
+        let mut observations = self.node.observations().await;
+        let (standing, asks) = *self.sees.lock().unwrap();
+        observations.standings.insert(name("site-b"), standing);
+        observations.asked.retain(|cluster, _| asks || cluster.as_str() != "c-site-b");
+        observations
+    }
+
+    async fn find(&self, finding: &VoterFinding) -> Vec<SignedFinding> {
+        let country = self.node.0.lock().unwrap();
+        [0, 2].map(|voter| country.signed(finding, voter, country.membership())).into()
+    }
+
+    async fn say(&self, command: Command) -> Result<(), Said> {
+        self.node.say(command).await
+    }
+}
+
+struct Scene {
+    leader: Arc<Leader>,
+    controller: Controller<Leader>,
+}
+
+impl Scene {
+    /// Announces the absence of the node of `site-b`.
+    fn new() -> Self {
+        let mut country = Country::new();
+        country.f.switch_all_on();
+        let absence =
+            NodeAbsence { node: country.nodes[1].0, until: country.f.clock + AWAY, accept_quorum_loss: false };
+        country.f.act(&country.chefs[1].clone(), Command::Apply { resource: WrittenResource::NodeAbsence(absence) });
+
+        let leader =
+            Arc::new(Leader { node: Node(Mutex::new(country)), sees: Mutex::new((Standing::Reachable, true)) });
+        Self { controller: Controller::new(Arc::clone(&leader)), leader }
+    }
+
+    /// Runs a round, and returns what the state then contains about `site-b`.
+    async fn after(&mut self, standing: Standing, asks: bool) -> Vec<&'static str> {
+        *self.leader.sees.lock().unwrap() = (standing, asks);
+        tokio::time::advance(Duration::from_secs(1)).await;
+        self.controller.round().await;
+
+        let state = self.leader.state();
+        let facts = [
+            ("away", state.absences().next().is_some()),
+            ("lost", state.is_lost(&name("site-b"))),
+            ("lease ended", !state.lease(&name("c-site-b")).unwrap().value.open),
+        ];
+        facts.into_iter().filter_map(|(fact, holds)| holds.then_some(fact)).collect()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn silent_site_is_lost_only_after_its_absence() {
+    let mut scene = Scene::new();
+    assert_eq!(scene.after(SILENT, false).await, ["away"]);
+
+    scene.leader.node.0.lock().unwrap().f.clock += AWAY;
+    assert_eq!(scene.after(SILENT, false).await, ["lost", "lease ended"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn absence_ends_when_daemon_and_agent_have_returned() {
+    let mut scene = Scene::new();
+    assert_eq!(scene.after(Standing::Reachable, true).await, ["away"], "the node has not gone yet");
+    assert_eq!(scene.after(SILENT, false).await, ["away"]);
+    assert_eq!(scene.after(Standing::Returning { until: 1 }, true).await, ["away"]);
+    assert_eq!(scene.after(Standing::Reachable, false).await, ["away"]);
+
+    assert!(scene.after(Standing::Reachable, true).await.is_empty());
+}
