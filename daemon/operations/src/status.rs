@@ -34,6 +34,8 @@ const NO_LEADER: &str = "no-leader";
 pub const EXCLUDED: &str = "site-excluded";
 /// The alarm that somebody has reported a coordinator's key as lost.
 pub const DECLARED_LOST: &str = "coordinator-declared-lost";
+/// The alarm that another site is in a later federation generation than the node that answers.
+const GENERATION_ENDED: &str = "generation-ended";
 /// The node's alarm that its disk is nearly full.
 const LOW_DISK: &str = "low-disk";
 
@@ -62,6 +64,7 @@ pub fn elsewhere(here: &Status, others: &[Status]) -> Vec<Elsewhere> {
         let known = here.sites.iter().find(|site| site.site == other.site);
         known.is_none_or(|site| site.standing.is_member())
     };
+    all.extend(others.iter().filter(takes_part).find_map(|other| later_generation(here, other)));
     for other in others.iter().filter(takes_part) {
         // A site without a quorum does not learn that the workloads have moved.
         for alarm in other.alarms.iter().filter(|alarm| other.quorum.held || alarm.name != NO_LEASE) {
@@ -75,6 +78,20 @@ pub fn elsewhere(here: &Status, others: &[Status]) -> Vec<Elsewhere> {
         }
     }
     all
+}
+
+/// Returns an alarm if `other` shows that a recovery has ended the generation of the node that answers.
+fn later_generation(here: &Status, other: &Status) -> Option<Elsewhere> {
+    // A new node has the state of an earlier generation until it has caught up.
+    let old = here.node.map_or(here.federation.generation, verbund_model::NodeId::generation);
+    let new = other.federation.generation;
+
+    (new > old).then(|| {
+        let say = || t!("recover-generation-ended", site = here.site.to_string(), old = old, new = new);
+        let message = verbund_texts::both(say);
+        let alarm = Notice { name: GENERATION_ENDED.to_owned(), since: other.now, subject: None, message };
+        Elsewhere { site: other.site.clone(), alarm }
+    })
 }
 
 /// Something in a status that is wrong, or needs attention.
@@ -167,6 +184,11 @@ pub fn to_prove(status: &Status, own: Option<KeyId>) -> Option<StatusIssue> {
 /// Returns everything that needs attention, the worst first.
 #[must_use]
 pub fn judge(status: &Status, elsewhere: &[Elsewhere], placings: Vec<StatusIssue>) -> Vec<StatusIssue> {
+    // All else that this node reports is outdated, and its advice is wrong.
+    if let Some(ended) = elsewhere.iter().find(|told| told.alarm.name == GENERATION_ENDED) {
+        return vec![ended.issue()];
+    }
+
     let mut issues = issues(status, crate::client::now());
     issues.extend(elsewhere.iter().map(Elsewhere::issue));
     // A node without a state knows no placements, and what an excluded site knows is outdated.
@@ -362,6 +384,18 @@ mod tests {
 
         sued.quorum.held = false;
         assert!(elsewhere(&status(), &[sued]).is_empty());
+    }
+
+    #[test]
+    fn later_generation_of_another_site_is_the_only_issue() {
+        let (mut here, mut sued) = (status(), status());
+        (sued.site, sued.federation.generation) = ("sued".parse().unwrap(), 1);
+        here.quorum.reachable = 1;
+        let found = judge(&here, &elsewhere(&here, std::slice::from_ref(&sued)), Vec::new());
+        assert!(found.len() == 1 && found[0].bad && found[0].text.contains("can run twice"), "{found:?}");
+
+        here.node = Some(verbund_model::NodeId::mint(1, 2));
+        assert!(elsewhere(&here, &[sued]).is_empty(), "a node of the new generation is only catching up");
     }
 
     #[test]

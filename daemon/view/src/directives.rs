@@ -71,6 +71,9 @@ fn recovers(recovery: &Recovery, generation: u32, row: &mut dyn FnMut(String, St
     for one in &recovery.absent {
         row(t!("column-absent"), absent(one, survivor.index));
     }
+    if recovery.absent.iter().any(|one| one.absence == Absence::ForkRiskAccepted) {
+        row(t!("column-recovery-risk"), t!("recover-risk"));
+    }
 }
 
 /// Describes a node that did not answer, and what is lost with it as far as that is known.

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "in tests a failure is the message")]
 
+mod agent_certificates;
 mod audit_export;
 mod backup_recovery;
 mod coordinator_pages;

@@ -2,13 +2,17 @@
 //! coordinators found the next federation generation from the longest log that answers, never from a shorter one. Lost sites that
 //! come back, and meet the excluded one first, do not vote. They halt when they learn of the new generation, and the report shows
 //! the writes that only they had. Sites return under new ids without an invitation. Two recoveries of the same generation halt
-//! each other.
+//! each other. Agents keep running through a recovery.
 
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use verbund_kit::{Federation, Settings, until_async};
+use verbund_kit::placements::Placed;
+use verbund_kit::{Federation, Operator, Settings, until_async};
+use verbund_model::resource::{FenceLevel, Mode};
+
+use crate::site_loss::settle_at;
 
 /// How long automatic changes may take.
 const TIMEOUT: Duration = Duration::from_secs(120);
@@ -180,6 +184,9 @@ async fn found_alone(federation: &Federation, site: usize) {
         missing.iter().map(|one| format!("{}=fork-risk-accepted", one["site"].as_str().unwrap())).collect();
     let (said, file) = federation.draw_recovery_by(&context, &absent, &[]).unwrap();
     assert_eq!(said.code, 8, "{said:?}");
+    assert!(said.err.contains("exclusive workloads can run twice"), "{said:?}");
+    let votes = missing.iter().filter(|one| one["votes"] == true).count();
+    assert_eq!(said.err.contains("are a majority"), votes == 2, "{said:?}");
     federation.sign_directive(2, &file).unwrap();
     let said = federation.hand_in(site, &file, "60s").unwrap();
     assert!([0, 4].contains(&said.code), "{said:?}");
@@ -247,4 +254,50 @@ async fn one_of_two_sites_recovers_alone() {
     assert!(status["leader"].is_null(), "the site leads alone: {status}");
     found_alone(&federation, left).await;
     write(&federation, left, "auditor");
+}
+
+/// Fails unless the agent of a site has acquired the lease after it has registered in this federation generation.
+fn expect_lease(federation: &Federation, site: usize, generation: u32) -> Result<()> {
+    let log = std::fs::read_to_string(federation.sites[site].clusters[0].log())?;
+    let since = log.rsplit_once("registered this start of the agent").map_or("", |(_, since)| since);
+    let registered = since.lines().next().unwrap_or_default().contains(&format!("generation={generation}"));
+    ensure!(registered && since.contains("lease acquired"), "{log}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn agent_whose_start_was_lost_gets_a_lease_again() {
+    let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
+    let mut federation = Federation::of(3, settings).await.unwrap();
+    federation.switch_all_on().unwrap();
+    federation.simulate_clusters().await.unwrap();
+    let operator = Operator::new(&federation, "ops", 0).await.unwrap();
+    settle_at(&federation, &operator, 1, &[("w".to_owned(), Mode::Exclusive { fence: FenceLevel::Guard })]).await;
+
+    // The agent of the second site restarts while the later survivor is away.
+    let cli = federation.cli.clone();
+    federation.sites[0].kill().unwrap();
+    federation.sites[1].clusters[0].kill().unwrap();
+    std::fs::remove_file(federation.sites[1].clusters[0].log()).unwrap();
+    federation.sites[1].clusters[0].launch(&cli).unwrap();
+    until_async("the restarted agent's lease", TIMEOUT, || async { expect_lease(&federation, 1, 0) }).await.unwrap();
+
+    federation.sites[1].kill().unwrap();
+    federation.lose(2).unwrap();
+    federation.sites[0].launch(&cli).unwrap();
+    found_alone(&federation, 0).await;
+    federation.return_as_new(1, 0).await.unwrap();
+
+    let healed = || async {
+        for site in [0, 1] {
+            expect_lease(&federation, site, 1)?;
+        }
+        let placed = Placed::read(&cli.json(&["--context", &federation.sites[0].name, "get", "placements", "w"])?)?;
+        ensure!(placed.serving().is_some() && placed.epoch > 1_000_000, "{placed:?}");
+        Ok(())
+    };
+    until_async("leases and a running copy", TIMEOUT, healed).await.unwrap();
+    for site in [0, 1] {
+        assert_eq!(federation.status(site).unwrap()["alarms"], json!([]));
+    }
 }

@@ -19,6 +19,7 @@ pub const NOTICES: &[(u16, &str)] = &[
     (517, "coordinator-declared-lost"),
     (518, "site-excluded"),
     (519, "no-lease"),
+    (520, "generation-ended"),
     (601, "no-leader"),
     (602, "clocks-differ"),
     (603, "directives-not-heard"),

@@ -47,6 +47,13 @@ impl Assessment {
         &self.answered[0].signed.end
     }
 
+    /// Returns true if these nodes are a majority of the voters, so that they can elect a leader among themselves.
+    #[must_use]
+    pub fn is_majority(&self, nodes: &BTreeSet<NodeId>) -> bool {
+        let configs = &self.answered[0].voters;
+        !configs.is_empty() && configs.iter().all(|config| config.intersection(nodes).count() * 2 > config.len())
+    }
+
     /// Returns the last directive that any of the answering nodes has.
     #[must_use]
     pub fn last_directive(&self) -> Option<(u64, Hash)> {
@@ -163,6 +170,13 @@ mod tests {
         assert_eq!(missing, [1, 2, 3]);
         assert_eq!(found.missing[0].site, Some("s1".parse().unwrap()));
         assert_eq!(assess(Vec::new()), None);
+    }
+
+    #[test]
+    fn only_voters_count_towards_a_majority() {
+        let found = assess(vec![view(4, 2, 90, &[])]).unwrap();
+        assert!(found.is_majority(&[1, 2, 3].map(NodeId).into()));
+        assert!(!found.is_majority(&[1, 2, 7].map(NodeId).into()));
     }
 
     #[test]

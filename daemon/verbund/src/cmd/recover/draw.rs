@@ -1,10 +1,11 @@
 //! Prepares the directive for a recovery. Coordinators then sign and submit it like any other directive.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use verbund_identity::Directive;
 use verbund_identity::directive::{SCHEMA, to_file};
-use verbund_model::resource::{AbsentNode, Der, Order, Recovery, SignedDirective};
+use verbund_model::resource::{Absence, AbsentNode, Der, Order, Recovery, SignedDirective};
 use verbund_operations::coordinators::CoordinatorNames;
 use verbund_operations::directive;
 use verbund_view::directives;
@@ -34,6 +35,7 @@ pub async fn run(app: &App, wanted: RecoverDraw) -> Result<Exit, Failure> {
     let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
     say(&directives::directive(&directive, &signed, &CoordinatorNames::default()));
     say(&t!("recover-may-be-lost"));
+    warn_of_a_majority(&found, &directive);
     app.confirm(&t!("directive-question", what = directive::act(&directive.order)), wanted.confirm.yes)?;
     sign_directive(&open_author(key, &app.passphrase())?, &mut signed)?;
     let out = wanted.out.unwrap_or_else(|| PathBuf::from(format!("directive-{}-recover.json", directive.number)));
@@ -42,6 +44,16 @@ pub async fn run(app: &App, wanted: RecoverDraw) -> Result<Exit, Failure> {
     let value = serde_json::json!({ "file": path, "directive": directive, "found": found, "signed": signed });
     app.output.value(&value, || t!("directive-written", file = path.as_str()) + "\n")?;
     Ok(next(&path, signed.signatures.len(), found.answered.first().map(|view| view.threshold)))
+}
+
+/// Warns if the absent voters that may still exist can continue the old generation by themselves.
+fn warn_of_a_majority(found: &Assessment, directive: &Directive) {
+    let absent = directive.order.recovery().into_iter().flat_map(|recovery| &recovery.absent);
+    let may_exist = absent.filter(|one| one.absence == Absence::ForkRiskAccepted);
+    if found.is_majority(&may_exist.clone().map(|one| one.node).collect()) {
+        let sites: BTreeSet<&str> = may_exist.map(|one| one.site.as_str()).collect();
+        say(&t!("recover-risk-majority", sites = verbund_texts::listed(sites)));
+    }
 }
 
 /// Creates the directive. Fails if the quorum is not lost, if an absent voter is not mentioned, or if the wanted survivor does
