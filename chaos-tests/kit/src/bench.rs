@@ -1,10 +1,12 @@
 //! Shared by the benchmarks: rows, tables, and locations of data and results.
 
+mod conditions;
 mod files;
 mod table;
 
 use std::process::ExitCode;
 
+pub use conditions::{Condition, Conditions};
 pub use files::{Files, List};
 pub use table::{Goal, Row, number, render, write_rows};
 

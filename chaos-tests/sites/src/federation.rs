@@ -35,6 +35,9 @@ pub struct Plan {
     pub members: Vec<(&'static str, Where)>,
     /// Process 1 in containers of level `guard`.
     pub guards: Guards,
+    pub timings: &'static str,
+    /// The delay between any two members, in each direction.
+    pub delay: Duration,
 }
 
 impl Plan {
@@ -49,7 +52,7 @@ impl Plan {
             ("ost", Where::Voter),
             ("west", Where::Voter),
         ];
-        Self { members: all.into_iter().take(voters).collect(), guards }
+        Self { members: all.into_iter().take(voters).collect(), guards, timings: "quick", delay: Duration::ZERO }
     }
 }
 
@@ -73,7 +76,8 @@ impl Federation {
         let names = plan.members.iter().filter(|member| member.1 == Where::Site).map(|member| member.0);
         let sites = testbed.sites(&names.collect::<Vec<_>>()).await?;
         // Each member has a network of its own, so all can use the same port.
-        let mut settings = Settings { extra: "listen.names: ['0.0.0.0:53']".to_owned(), ..Settings::default() };
+        let extra = "listen.names: ['0.0.0.0:53']".to_owned();
+        let mut settings = Settings { extra, timings: plan.timings, ..Settings::default() };
         let mut clusters = Vec::new();
         for (name, _) in &plan.members {
             let site = sites.iter().find(|site| site.name() == *name).cloned();
@@ -86,6 +90,9 @@ impl Federation {
         }
         for site in &sites {
             kubernetes::prepare(site, plan.guards).await.with_context(|| format!("preparing {}", site.name()))?;
+        }
+        for (at, (one, _)) in plan.members.iter().enumerate().filter(|_| !plan.delay.is_zero()) {
+            plan.members[..at].iter().try_for_each(|(other, _)| testbed.delay(one, other, plan.delay))?;
         }
         let sink = Sink::listen(testbed.host()).await?;
         let mut kit = verbund_kit::Federation::found(settings, Some(directory)).await.context("founding")?;

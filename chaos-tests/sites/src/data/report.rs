@@ -7,7 +7,7 @@ use verbund_kit::bench::{Goal, Row, median, number, render};
 
 use super::case::{Case, Outcome};
 
-/// Goals for the time without an answer, in seconds.
+/// Goals for the time without an answer with the quick timings, in seconds. `later` is added for other timings.
 const MEDIAN_GOAL: f64 = 8.0;
 const LONGEST_GOAL: f64 = 10.0;
 
@@ -21,28 +21,32 @@ fn spread(times: impl Iterator<Item = Duration>) -> [Option<f64>; 2] {
 }
 
 /// Returns the rows for the median and the maximum of a case's gaps.
-fn gaps(case: Case, outcomes: &[Outcome]) -> [Row; 2] {
+fn gaps(case: Case, outcomes: &[Outcome], later: f64) -> [Row; 2] {
     let [middle, most] = spread(outcomes.iter().filter_map(|outcome| outcome.gap));
     let fault = case.loss().map_or_else(|| case.to_string(), |loss| loss.to_string());
     [("p50", middle, MEDIAN_GOAL), ("max", most, LONGEST_GOAL)].map(|(what, value, goal)| {
         let name = format!("from the last answer to the next one, for a user with PostgreSQL: {what}");
         let load = format!("10 writes a second through unbound, real clusters, {fault}");
-        Row::new(&name, &load, "s", (value, None), case.has_goal().then_some(Goal::Below(goal)))
+        Row::new(&name, &load, "s", (value, None), case.has_goal().then_some(Goal::Below(goal + later)))
     })
 }
 
 /// Returns the rows of the cases that have a goal.
 #[must_use]
-pub fn rows(results: &Results) -> Vec<Row> {
-    results.iter().filter(|(case, _)| case.has_goal()).flat_map(|(case, outcomes)| gaps(*case, outcomes)).collect()
+pub fn rows(results: &Results, later: f64) -> Vec<Row> {
+    results
+        .iter()
+        .filter(|(case, _)| case.has_goal())
+        .flat_map(|(case, outcomes)| gaps(*case, outcomes, later))
+        .collect()
 }
 
 /// Returns the table of all cases.
 #[must_use]
-pub fn table(results: &Results) -> String {
+pub fn table(results: &Results, later: f64) -> String {
     let shown = |value: Option<f64>| value.map(|value| number(Some(value))).unwrap_or_default();
     let line = |(case, outcomes): (&Case, &Vec<Outcome>)| {
-        let [middle, most] = gaps(*case, outcomes);
+        let [middle, most] = gaps(*case, outcomes, later);
         let verdict = if middle.met == Some(false) { middle.verdict().1 } else { most.verdict().1 };
         let [recovery, _] = spread(outcomes.iter().filter_map(|outcome| outcome.recovery));
         let lost: usize = outcomes.iter().map(|outcome| outcome.lost).sum();
@@ -50,7 +54,9 @@ pub fn table(results: &Results) -> String {
         vec![case.to_string(), runs, shown(middle.ours), shown(most.ours), verdict.to_owned(), shown(recovery), lost]
     };
     let title = format!(
-        "Longest time without an answer for a user with PostgreSQL, seconds (goals: p50 {MEDIAN_GOAL}, max {LONGEST_GOAL})"
+        "Longest time without an answer for a user with PostgreSQL, seconds (goals: p50 {}, max {})",
+        MEDIAN_GOAL + later,
+        LONGEST_GOAL + later
     );
     let head = ["", "runs", "p50", "max", "goals", "standby current after", "rows lost on purpose"];
     render(&title, &head, &results.iter().map(line).collect::<Vec<_>>())

@@ -1,7 +1,7 @@
 //! Command line options.
 
 use clap::Parser;
-use verbund_kit::bench::Files;
+use verbund_kit::bench::{Conditions, Files};
 
 pub const NAME: &str = "verbund-bench-failover";
 
@@ -15,6 +15,9 @@ pub struct Options {
     /// Numbers of workloads at the site that is lost.
     #[arg(long, value_delimiter = ',', default_values_t = [1, 100, 1000])]
     pub workloads: Vec<usize>,
+    /// Timings and delays.
+    #[command(flatten)]
+    pub conditions: Conditions,
     /// Locations of data and results.
     #[command(flatten)]
     pub files: Files,

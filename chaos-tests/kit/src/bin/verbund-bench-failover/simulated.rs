@@ -6,17 +6,30 @@ mod records;
 use std::path::Path;
 
 use anyhow::Result;
+use verbund_kit::bench::Condition;
 
 use crate::case::Case;
 use crate::options::Options;
 use cluster::{Cluster, Lost};
 
-/// Maximum seconds until up to this many workloads are ready elsewhere.
-const GOALS: [(usize, f64); 2] = [(100, 6.0), (1000, 10.0)];
+/// Maximum seconds until up to this many workloads are ready elsewhere, with each profile of timings.
+const STANDARD_GOALS: [(usize, f64); 2] = [(100, 12.0), (1000, 17.0)];
+const QUICK_GOALS: [(usize, f64); 2] = [(100, 6.0), (1000, 10.0)];
+
+/// Runs all cases under each condition.
+pub async fn run(options: &Options, directory: &Path) -> Result<Vec<Case>> {
+    let mut all = Vec::new();
+    for condition in options.conditions.each() {
+        all.extend(run_under(condition, options, directory).await?);
+    }
+    Ok(all)
+}
 
 /// Runs all cases in one federation, starting with the smallest.
-pub async fn run(options: &Options, directory: &Path) -> Result<Vec<Case>> {
-    let mut cluster = Cluster::start(directory).await?;
+async fn run_under(condition: Condition, options: &Options, directory: &Path) -> Result<Vec<Case>> {
+    let what = |workloads, leads| format!("{}, {condition}", what(workloads, leads));
+    let goals = if condition.is_quick() { QUICK_GOALS } else { STANDARD_GOALS };
+    let mut cluster = Cluster::start(directory, condition).await?;
     let mut numbers = options.workloads.clone();
     numbers.sort_unstable();
     numbers.dedup();
@@ -39,7 +52,7 @@ pub async fn run(options: &Options, directory: &Path) -> Result<Vec<Case>> {
     let case = |(workloads, leads, runs): (usize, bool, Vec<Result<Lost, String>>)| Case {
         on: "simulated clusters",
         what: what(workloads, leads),
-        goal: GOALS.iter().find(|(most, _)| workloads <= *most).map(|(_, seconds)| *seconds),
+        goal: goals.iter().find(|(most, _)| workloads <= *most).map(|(_, seconds)| *seconds),
         runs: runs.into_iter().map(|run| records.judge(&run?)).collect(),
     };
     Ok(all.into_iter().map(case).collect())

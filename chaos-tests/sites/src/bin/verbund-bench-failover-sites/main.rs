@@ -8,16 +8,18 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use clap::Parser;
 use serde_json::Value;
-use verbund_kit::bench::{self, Goal, List, Row, median, number, render};
+use verbund_kit::bench::{self, Condition, Conditions, Goal, List, Row, median, number, render};
 use verbund_sites::data::{self, Results, Trial};
 use verbund_sites::failover::{Loss, measure};
 use verbund_sites::{Federation, Guards, Mode, Plan, Sample, or_interrupted};
 
 const NAME: &str = "verbund-bench-failover-sites";
 const WORKLOAD: &str = "portal";
-/// Goals in seconds until the workload writes elsewhere: in general, and if the lost site led.
-const GOAL: f64 = 5.0;
-const GOAL_LED: f64 = 8.0;
+/// Goals in seconds until the workload writes elsewhere, with each profile of timings.
+const STANDARD_GOAL: f64 = 12.0;
+const QUICK_GOAL: f64 = 4.0;
+/// How many seconds later the standard timings find a site lost.
+const STANDARD_LATER: f64 = 7.0;
 
 /// Measures the time from the loss of a site until its workloads run and answer elsewhere, on real clusters. Needs root.
 #[derive(Parser)]
@@ -32,6 +34,9 @@ struct Options {
     /// Directory for the sites' data and logs. Its path must be short [default: a temporary directory].
     #[arg(long)]
     directory: Option<PathBuf>,
+    /// Timings and delays.
+    #[command(flatten)]
+    conditions: Conditions,
     /// Location of the results.
     #[command(flatten)]
     list: List,
@@ -52,11 +57,19 @@ async fn main() -> ExitCode {
 async fn run(options: &Options) -> Result<()> {
     let temporary = tempfile::Builder::new().prefix("vbf").tempdir_in("/tmp")?;
     let directory = options.directory.clone().unwrap_or_else(|| temporary.path().to_owned());
-    let cases = containers(&directory.join("c"), options.runs).await?;
-    let results = postgres(&directory.join("p"), options.runs).await?;
-    let mut rows = report(&cases);
-    println!("{}", data::table(&results).trim_end());
-    rows.extend(data::rows(&results));
+    let mut rows = Vec::new();
+    for (number, condition) in options.conditions.each().enumerate() {
+        println!("{condition}:");
+        let plan = Plan { timings: condition.timings, delay: condition.delay, ..Plan::of(3, Guards::Real) };
+        let cases = containers(&directory.join(format!("c{number}")), &plan, options.runs).await?;
+        let results = postgres(&directory.join(format!("p{number}")), &plan, options.runs).await?;
+
+        let later = if condition.is_quick() { 0.0 } else { STANDARD_LATER };
+        let mut measured = report(&cases, condition);
+        println!("{}", data::table(&results, later).trim_end());
+        measured.extend(data::rows(&results, later));
+        rows.extend(measured.into_iter().map(|row| Row { case: format!("{}, {condition}", row.case), ..row }));
+    }
     let out = options.list.write(NAME, &rows)?;
     match &options.with {
         Some(with) => join(with, &out),
@@ -65,9 +78,9 @@ async fn run(options: &Options) -> Result<()> {
 }
 
 /// Measures the losses for a workload with a database.
-async fn postgres(directory: &Path, runs: u16) -> Result<Results> {
+async fn postgres(directory: &Path, plan: &Plan, runs: u16) -> Result<Results> {
     println!("starting two clusters with CloudNativePG, and three daemons ...");
-    let mut trial = Trial::prepare(Federation::up(directory, &Plan::of(3, Guards::Real)).await?).await?;
+    let mut trial = Trial::prepare(Federation::up(directory, plan).await?).await?;
     let mut results = Results::new();
     for case in data::Case::LOSSES {
         for number in 1..=runs {
@@ -81,9 +94,9 @@ async fn postgres(directory: &Path, runs: u16) -> Result<Results> {
 }
 
 /// Measures the losses for a parallel workload without data.
-async fn containers(directory: &Path, runs: u16) -> Result<Vec<Case>> {
+async fn containers(directory: &Path, plan: &Plan, runs: u16) -> Result<Vec<Case>> {
     println!("starting two clusters and three daemons ...");
-    let mut federation = Federation::up(directory, &Plan::of(3, Guards::Real)).await?;
+    let mut federation = Federation::up(directory, plan).await?;
     let sample = Sample {
         name: WORKLOAD.to_owned(),
         organisation: federation.organisation().to_owned(),
@@ -115,11 +128,11 @@ impl Case {
 }
 
 /// Prints a table and returns all rows.
-fn report(cases: &[Case]) -> Vec<Row> {
+fn report(cases: &[Case], condition: Condition) -> Vec<Row> {
     let (mut rows, mut lines) = (Vec::new(), Vec::new());
     for case in cases {
         let seconds: Vec<f64> = case.took.iter().map(Duration::as_secs_f64).collect();
-        let goal = Goal::Below(if case.led { GOAL_LED } else { GOAL });
+        let goal = Goal::Below(if condition.is_quick() { QUICK_GOAL } else { STANDARD_GOAL });
         let row = |what: &str, value| {
             let name = format!("from the loss of a site to containers running elsewhere: {what}");
             Row::new(
@@ -143,8 +156,8 @@ fn report(cases: &[Case]) -> Vec<Row> {
         ]);
         rows.extend([row("p50", middle), worst]);
     }
-    let title = "From the loss of a site to containers running elsewhere, real clusters, seconds";
-    println!("{}", render(title, &["", "runs", "p50", "max", "goal", ""], &lines).trim_end());
+    let title = format!("From the loss of a site to containers running elsewhere, real clusters, {condition}, seconds");
+    println!("{}", render(&title, &["", "runs", "p50", "max", "goal", ""], &lines).trim_end());
     rows
 }
 

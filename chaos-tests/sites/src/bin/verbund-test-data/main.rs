@@ -43,7 +43,7 @@ async fn run(options: &Options) -> Result<()> {
     let mut trial = Trial::prepare(federation).await?;
     let mut results = Results::new();
     let ended = run_cases(options, &mut trial, &mut results).await;
-    println!("{}", table(&results).trim_end());
+    println!("{}", table(&results, 0.0).trim_end());
     if let Err(error) = &ended {
         temporary.disable_cleanup(options.directory.is_none());
         match trial.save_logs().await {
@@ -78,7 +78,7 @@ async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) 
         }
     }
     ensure!(failed.is_empty(), "these cases failed: {}", failed.join(", "));
-    ensure!(rows(results).iter().all(|row| row.met != Some(false)), "no row was lost, but a gap missed its goal");
+    ensure!(rows(results, 0.0).iter().all(|row| row.met != Some(false)), "no row was lost, but a gap missed its goal");
     Ok(())
 }
 

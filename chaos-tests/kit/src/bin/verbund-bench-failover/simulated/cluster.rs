@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use verbund_kit::author::now;
+use verbund_kit::bench::Condition;
 use verbund_kit::checker::export_reaching;
 use verbund_kit::placements::All;
 use verbund_kit::{Federation, Operator, Placements, Settings, Workload};
@@ -38,8 +39,9 @@ pub struct Lost {
 
 impl Cluster {
     /// Founds the federation below `directory`.
-    pub async fn start(directory: &Path) -> Result<Self> {
-        let settings = Settings { extra: "log: {level: warn}".to_owned(), ..Settings::default() };
+    pub async fn start(directory: &Path, Condition { timings, delay }: Condition) -> Result<Self> {
+        let delayed = (0..SITES).filter(|_| !delay.is_zero()).map(|site| (site, delay)).collect();
+        let settings = Settings { extra: "log: {level: warn}".to_owned(), delayed, timings, ..Settings::default() };
         let mut federation = Federation::found(settings, Some(directory)).await?;
         federation.grow(SITES).await?;
         federation.simulate_clusters().await?;
