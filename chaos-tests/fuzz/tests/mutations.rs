@@ -69,3 +69,12 @@ fn changed_seeds_pass_all_checks() {
         assert!(rejected > 0, "{name} accepts every input\n{repeat}");
     }
 }
+
+#[test]
+fn no_entry_follows_the_last_possible_index() {
+    let (_, create) = TARGETS.iter().find(|(name, _)| *name == "peer-message").unwrap();
+    // An append with a blank entry at the index 2^64 - 1. The argument is the lowest byte of the previous index.
+    let append = |previous| format!("020a00120b18{previous}ffffffffffffffff011a100a0b18ffffffffffffffffff01120101");
+    let accepts = |previous| (create().run)(&HEXLOWER.decode(append(previous).as_bytes()).unwrap());
+    assert_eq!((accepts("fe"), accepts("ff")), (true, false));
+}

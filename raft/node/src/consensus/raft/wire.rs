@@ -85,8 +85,8 @@ pub(crate) fn read_append(request: &proto::AppendRequest) -> Result<AppendEntrie
     let mut entries = Vec::with_capacity(request.entries.len());
     for entry in &request.entries {
         let id = entry.id.as_ref().ok_or(WireError::Missing("entry id"))?;
-        let expected = previous.map_or(0, |index| index.saturating_add(1));
-        if id.index != expected {
+        let expected = previous.map_or(Some(0), |index| index.checked_add(1));
+        if Some(id.index) != expected {
             return Err(WireError::Order { previous: previous.unwrap_or(0), found: id.index });
         }
         previous = Some(id.index);
