@@ -24,6 +24,8 @@ use crate::state::State;
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
 /// | 7 | operators announce absences of nodes; statements list time that was not measured |
 pub const FORMAT: u32 = 7;
+/// From this format on, statements do not count time without a quorum as available.
+pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;
 /// From this format on, catalogue entries can be offers that customers order.
 pub const ORDERS: u32 = 6;
 /// From this format on, the state keeps the owner of a deleted workload. No other organisation can use its name.

@@ -6,12 +6,11 @@
 use verbund_model::catalogue::{MonthlyStatement, OrderName};
 use verbund_model::resource::{Millis, Mode};
 
+use crate::format::GAPS_ARE_UNMEASURED;
 use crate::limits::CLOSING_BATCH;
 use crate::state::State;
 use crate::tables::GapEnd;
 
-/// From this format on, statements do not count time without a quorum as available.
-const GAPS_ARE_UNMEASURED: u32 = 7;
 /// How long the log may be quiet before the leader writes an entry.
 const MAX_QUIET: Millis = 60_000;
 /// The longest time between two entries that is not a gap. It leaves room for an election, and for a new leader whose
