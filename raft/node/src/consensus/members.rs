@@ -45,6 +45,23 @@ impl Progress {
     }
 }
 
+/// The members that the state requires.
+struct Wanted {
+    active: BTreeSet<u64>,
+    removed: BTreeSet<u64>,
+    voters: BTreeSet<u64>,
+}
+
+impl Wanted {
+    fn of(state: &State) -> Self {
+        let nodes = |standing: NodeStanding| {
+            state.nodes().filter(|node| node.value.standing == standing).map(|node| node.value.id.0).collect()
+        };
+        let voters = voter_plan(state).voters.iter().map(|NodeId(node)| *node).collect();
+        Self { active: nodes(NodeStanding::Active), removed: nodes(NodeStanding::Removed), voters }
+    }
+}
+
 /// The next change towards the members that the state requires.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Step {
@@ -56,8 +73,8 @@ enum Step {
         /// True if the previous voters stay as learners.
         keep: bool,
     },
-    /// Completes a joint membership that is still in progress.
-    Finish,
+    /// Completes a joint membership, whose leader was lost halfway.
+    Finish { keep: bool },
     /// Removes members, which then no longer receive the log.
     Drop(BTreeSet<u64>),
 }
@@ -99,11 +116,16 @@ impl Members {
             (settled, changed, members.effective().membership().clone())
         });
         let Ok((true, members, membership)) = under_way.await else { return };
+        // Followers reject a change whose basis is older than the last one.
+        if state.applied().index < members {
+            return;
+        }
+
         let (matched, last) = self.matched();
         let mut applied = (self.signed)();
         applied.insert(self.local.id, state.applied().index);
         let progress = Progress { matched, applied, last, recent, members };
-        let Some(step) = next_step(&state, &membership, &progress) else { return };
+        let Some(step) = next_step(&Wanted::of(&state), &membership, &progress) else { return };
         let basis = state.applied().index;
         if let Err(error) = self.take(&step, basis).await {
             tracing::warn!(?step, basis, %error, "cannot change the Raft members; retrying");
@@ -128,11 +150,11 @@ impl Members {
         let change: ChangeMembers<u64, ()> = match step {
             Step::AddLearners(learners) => ChangeMembers::AddNodes(nodes(learners)),
             Step::Voters { voters, .. } => ChangeMembers::ReplaceAllVoters(voters.clone()),
-            Step::Finish => ChangeMembers::AddVoterIds(BTreeSet::new()),
+            Step::Finish { .. } => ChangeMembers::AddVoterIds(BTreeSet::new()),
             Step::Drop(removed) => ChangeMembers::RemoveNodes(removed.clone()),
         };
         tracing::info!(?step, basis, "changing the Raft members");
-        let keep = !matches!(step, Step::Voters { keep: false, .. });
+        let keep = !matches!(step, Step::Voters { keep: false, .. } | Step::Finish { keep: false });
         let request = ChangeMembershipRequest::<Types>::new(change, keep);
         let request = request.with_payload(Payload::with_basis(basis), Payload::with_basis(basis));
         // A follower may delay the change. It must not block this loop.
@@ -146,31 +168,29 @@ impl Members {
 }
 
 /// Returns the next change, if one is necessary.
-fn next_step(state: &State, membership: &Membership, progress: &Progress) -> Option<Step> {
+fn next_step(wanted: &Wanted, membership: &Membership, progress: &Progress) -> Option<Step> {
     let configs = membership.get_joint_config();
+    // If a voter was removed, all previous voters leave the group, because followers do not accept a removed node as a
+    // learner. The next step adds the active ones among them again.
+    let keep = configs.iter().all(|voters| voters.is_disjoint(&wanted.removed));
     if configs.len() > 1 {
-        return Some(Step::Finish);
+        return Some(Step::Finish { keep });
     }
+
     let members: BTreeSet<u64> = membership.nodes().map(|(node, ())| *node).collect();
-    let standing = |wanted: NodeStanding| {
-        state.nodes().filter(move |node| node.value.standing == wanted).map(|node| node.value.id.0)
-    };
-    let missing: BTreeSet<u64> = standing(NodeStanding::Active).filter(|node| !members.contains(node)).collect();
+    let missing = &wanted.active - &members;
     if !missing.is_empty() {
         return Some(Step::AddLearners(missing));
     }
-    let plan: BTreeSet<u64> = voter_plan(state).voters.iter().map(|NodeId(node)| *node).collect();
+
     let voters = configs.first().cloned().unwrap_or_default();
-    if !plan.is_empty() && plan != voters {
+    if !wanted.voters.is_empty() && wanted.voters != voters {
+        // Switch to all planned voters together, when they have caught up.
         let ready = |node: &u64| voters.contains(node) || progress.has_caught_up(*node);
-        // Switch to all planned voters together, when they have caught up. If a voter was removed, all previous voters
-        // leave the group, because followers do not accept a removed node as a learner. The next step adds the active
-        // ones among them again.
-        let keep = !standing(NodeStanding::Removed).any(|node| voters.contains(&node));
-        return plan.iter().all(ready).then_some(Step::Voters { voters: plan, keep });
+        return wanted.voters.iter().all(ready).then(|| Step::Voters { voters: wanted.voters.clone(), keep });
     }
-    let gone: BTreeSet<u64> =
-        standing(NodeStanding::Removed).filter(|node| members.contains(node) && !voters.contains(node)).collect();
+
+    let gone = &(&wanted.removed & &members) - &voters;
     (!gone.is_empty()).then_some(Step::Drop(gone))
 }
 
@@ -181,6 +201,20 @@ mod tests {
     fn has_caught_up(applied: u64, members: u64, recent: u64, last: u64) -> bool {
         Progress { matched: [(2, last)].into(), applied: [(NodeId(2), applied)].into(), last, recent, members }
             .has_caught_up(2)
+    }
+
+    #[test]
+    fn interrupted_change_does_not_keep_a_removed_voter_as_learner() {
+        let joint = Membership::new_with_defaults(vec![[1, 2, 3].into(), [2, 3, 4].into()], []);
+        let progress = Progress { matched: [].into(), applied: [].into(), last: 0, recent: 0, members: 0 };
+        let step = |removed: &[u64]| {
+            let removed: BTreeSet<u64> = removed.iter().copied().collect();
+            let wanted = Wanted { active: &BTreeSet::from([1, 2, 3, 4]) - &removed, removed, voters: [2, 3, 4].into() };
+            next_step(&wanted, &joint, &progress)
+        };
+
+        assert_eq!(step(&[1]), Some(Step::Finish { keep: false }));
+        assert_eq!(step(&[]), Some(Step::Finish { keep: true }));
     }
 
     #[test]
