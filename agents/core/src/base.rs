@@ -53,6 +53,9 @@ fn namespace_body(facts: &Facts) -> Value {
             body["metadata"]["annotations"][name] = value.as_str().into();
         }
     }
+    if facts.orphan {
+        body["metadata"]["annotations"][names::ORPHAN] = "true".into();
+    }
     body
 }
 

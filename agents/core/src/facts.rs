@@ -26,6 +26,8 @@ pub struct Facts {
     pub fenced: bool,
     /// True if replicas may start although the namespace is fenced.
     pub standby: bool,
+    /// True if a recovery has lost the workload. The log then does not keep its name for its organisation.
+    pub orphan: bool,
     /// The start commands of images (see `images`). Empty if none are recorded.
     pub images: String,
     /// The references to copied images (see `mirror`). Empty if none are recorded.
@@ -52,6 +54,7 @@ impl Facts {
             stop_budget: copy.stop_budget,
             fenced: false,
             standby: false,
+            orphan: false,
             images: String::new(),
             mirror: String::new(),
         }
@@ -74,6 +77,7 @@ impl Facts {
             stop_budget: u32::try_from(number(names::STOP_BUDGET)).unwrap_or(u32::MAX),
             fenced: metadata["labels"][names::FENCED] == "true",
             standby: metadata["labels"][names::STANDBY] == "true",
+            orphan: metadata["annotations"][names::ORPHAN] == "true",
             images: text("annotations", names::IMAGES),
             mirror: text("annotations", names::MIRROR),
         }

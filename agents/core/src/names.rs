@@ -17,6 +17,8 @@ pub const EPOCH: &str = "verbund.de/epoch";
 pub const STOPPED_EPOCH: &str = "verbund.de/stopped-epoch";
 /// Annotation of the namespace: the organisation.
 pub const ORGANISATION: &str = "verbund.de/organisation";
+/// Annotation of the namespace: `true` if the log does not know its workload, because a recovery has lost it.
+pub const ORPHAN: &str = "verbund.de/orphan";
 /// Annotation of the namespace: the lease generation under which it runs, or `0` for a parallel workload.
 pub const GENERATION: &str = "verbund.de/generation";
 /// Label of the namespace: `parallel`, or the fence level `data`, `guard` or `agent`. An admission policy selects by it.

@@ -126,11 +126,23 @@ impl Work<'_> {
             NamespaceState::Ours(namespace) => Some(Facts::read(&namespace.live)),
             NamespaceState::Absent | NamespaceState::Terminating { .. } => None,
         };
+
+        let is_of_others = |facts: &&Facts| facts.orphan && facts.organisation != copy.organisation.as_str();
+        if let Some(facts) = facts.as_ref().filter(is_of_others)
+            && matches!(copy.role, DesiredRole::Active | DesiredRole::Standby)
+        {
+            let reason = format!(
+                "the namespace {} holds data of {} from before a recovery; remove it, or rename the workload",
+                copy.workload, facts.organisation
+            );
+            return self.report(copy.epoch, CopyPhase::Failed { reason });
+        }
+
         match copy.role {
             DesiredRole::Active => self.active(copy, facts.as_ref(), observed, given, context),
             DesiredRole::Standby => self.standby(copy, facts.as_ref(), observed, context),
             DesiredRole::Stopping => self.stopping(copy, facts.as_ref(), observed, given, context),
-            DesiredRole::Gone { deleted } => self.gone(deleted, facts.as_ref(), observed),
+            DesiredRole::Gone { deleted } => self.gone(copy.epoch, deleted, facts.as_ref(), observed),
         }
     }
 
@@ -254,13 +266,25 @@ impl Work<'_> {
         }
     }
 
-    fn gone(&mut self, deleted: bool, facts: Option<&Facts>, observed: &ObservedCopy) {
+    /// Removes a copy. `last` is the workload's last epoch in the log.
+    fn gone(&mut self, last: u64, deleted: bool, facts: Option<&Facts>, observed: &ObservedCopy) {
+        // The log does not know the workload that ran here if a recovery has lost it. A deletion was then that of an earlier
+        // workload of this name. Daemons of earlier releases send 0 for a deleted workload.
+        let is_unknown = |facts: &Facts| if last == 0 { !deleted } else { facts.epoch > last };
+        let is_orphan = facts.is_some_and(is_unknown);
+        let deleted = deleted && !is_orphan;
+
         if let Some(facts) = facts {
-            self.fence(facts, None, observed, &Why::Gone);
+            let marked = Facts { orphan: facts.orphan || is_orphan, ..facts.clone() };
+            self.fence(&marked, None, observed, &Why::Gone);
             if !fence::is_gone(observed) {
                 return;
             }
+            if marked.fenced && marked != *facts {
+                self.push(Act::Apply { object: std::sync::Arc::new(base::namespace(&marked)) }, Why::Gone);
+            }
         }
+
         // If the workload has moved, its data stays in its closed namespace, with all objects whose deletion could delete data.
         let ours = OwnObjects::of(self.workload.as_str(), observed);
         let objects = ours.in_order_of_removal(|key| deleted || !pods::may_hold_data(&key.kind));

@@ -40,6 +40,7 @@ async fn prepare(cluster: &Simulated, workload: &str) {
         standby: false,
         images: String::new(),
         mirror: String::new(),
+        orphan: false,
     };
     cluster.apply(&workload, &base::namespace(&facts)).await.unwrap();
 }

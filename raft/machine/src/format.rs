@@ -22,7 +22,7 @@ use crate::state::State;
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
-/// | 7 | operators announce absences of nodes; statements list time that was not measured |
+/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs |
 pub const FORMAT: u32 = 7;
 /// From this format on, statements do not count time without a quorum as available.
 pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;

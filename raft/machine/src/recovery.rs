@@ -27,7 +27,7 @@ use crate::command_context::CommandContext;
 use crate::log::{LogId, Membership};
 use crate::record::RecordedEntry;
 use crate::state::State;
-use crate::tables::{LastEpoch, Single};
+use crate::tables::Single;
 
 /// From this log format on, a recovery raises all epochs.
 const RECOVERIES_RAISE_EPOCHS: u32 = 7;
@@ -237,7 +237,14 @@ impl State {
     pub(crate) fn last_epoch(&self, name: &WorkloadName) -> Option<u64> {
         let generation = u64::from(self.federation().value.generation);
         let unknown = (generation > 0 && self.format() >= RECOVERIES_RAISE_EPOCHS).then(|| generation * EPOCH_STEP);
-        self.tables.last_epochs.get(name).map(|last| last.0).or(unknown)
+        self.deleted_epoch(name).max(unknown)
+    }
+
+    /// Returns the last epoch that a workload of this name had when it was deleted. A recovery does not raise it, so a cluster
+    /// can tell that it has run a later workload of that name.
+    #[must_use]
+    pub fn deleted_epoch(&self, name: &WorkloadName) -> Option<u64> {
+        self.tables.last_epochs.get(name).map(|last| last.0)
     }
 
     /// Returns true if the log has never placed a workload of this name, but entries that a recovery dropped may have.
@@ -298,11 +305,6 @@ impl CommandContext<'_> {
         let replications: Vec<Replication> = self.state.replications().map(|held| held.value.clone()).collect();
         for replication in replications {
             self.put(Replication { epoch: raised(replication.epoch), ..replication });
-        }
-
-        let deleted = self.state.tables.last_epochs.clone();
-        for (name, last) in deleted.iter() {
-            self.state.tables.last_epochs.put(name.clone(), LastEpoch(raised(last.0)));
         }
     }
 

@@ -408,6 +408,40 @@ fn volumes_stay_after_a_move_but_not_after_deletion() {
     }
 }
 
+/// Returns a cluster that has run epoch 2 of a workload with a volume, and was then told that it is gone.
+fn after_gone(last: u64, deleted: bool) -> Toy {
+    let claim =
+        json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {} });
+    let bodies: Vec<_> = bodies().into_iter().chain([claim]).collect();
+
+    let mut toy = Toy::default();
+    settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 2, &bodies), HELD);
+    settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Gone { deleted }, last, &[]), HELD);
+    toy
+}
+
+#[test]
+fn deletion_of_an_earlier_workload_keeps_the_volumes() {
+    let has_volume = |toy: Toy| toy.objects.keys().any(|key| key.kind.kind == "PersistentVolumeClaim");
+
+    assert!(has_volume(after_gone(1, true)));
+    assert!(!has_volume(after_gone(2, true)));
+    assert!(!has_volume(after_gone(0, true)), "an earlier daemon does not send the epoch");
+}
+
+#[test]
+fn only_its_organisation_gets_the_volumes_of_a_lost_workload() {
+    let own = copy(EXCLUSIVE, DesiredRole::Active, 9, &bodies());
+    let other = DesiredCopy { organisation: "other".parse().unwrap(), ..own.clone() };
+    let starts = |mut toy: Toy, copy: &DesiredCopy| phase(&settle(&mut toy, copy, HELD)) == Some(CopyPhase::Ready);
+
+    for (last, deleted) in [(0, false), (1, true)] {
+        assert!(starts(after_gone(last, deleted), &own));
+        assert!(!starts(after_gone(last, deleted), &other));
+    }
+    assert!(starts(after_gone(2, false), &other), "the log knows this workload, and may have handed it over");
+}
+
 /// Deleting a StatefulSet can delete its claims, and only an operator knows what its custom resources own.
 #[test]
 fn objects_that_may_own_data_stay_after_a_move() {

@@ -120,7 +120,7 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
     Some(DesiredCopy {
         workload: name.clone(),
         organisation,
-        epoch: state.placement(name).map_or(0, |placement| placement.value.epoch),
+        epoch: state.placement(name).map(|placement| placement.value.epoch).or(state.deleted_epoch(name)).unwrap_or(0),
         // The volumes of a workload that a recovery dropped stay, so that its owner can apply it again.
         role: DesiredRole::Gone { deleted: workload.is_none() && !state.may_have_lost(name) },
         mode: workload.map_or(Mode::Parallel { copies: 1 }, |workload| workload.spec.mode.clone()),

@@ -172,7 +172,7 @@ fn recovered_with_workloads(format: u32) -> Country {
 
 #[test]
 fn recovery_raises_all_epochs_from_format_7_on() {
-    for (format, step) in [(6, 0), (7, 1_000_000)] {
+    for (format, wanted) in [(6, [1, 2, 1]), (7, [1_000_001; 3])] {
         let mut country = recovered_with_workloads(format);
         let ada = country.ada();
         for (sequence, command) in (0..).zip([Command::OpenSession {}, parallel("deleted"), parallel("lost")]) {
@@ -184,7 +184,8 @@ fn recovery_raises_all_epochs_from_format_7_on() {
 
         let epochs =
             ["kept", "deleted", "lost"].map(|name| (country.placement(name).epoch, country.active(name)[0].epoch));
-        assert_eq!(epochs, [1, 2, 1].map(|epoch| (step + epoch, step + epoch)), "format {format}");
+        assert_eq!(epochs, wanted.map(|epoch| (epoch, epoch)), "format {format}");
+        assert_eq!(country.f.state.deleted_epoch(&workload("deleted")), Some(1));
     }
 }
 
