@@ -169,12 +169,14 @@ impl Client {
     /// known to that node.
     pub async fn other_statuses(&self, answered: &SiteName) -> Vec<Status> {
         let Ok(Some(identity)) = self.cached_identity() else { return Vec::new() };
-        let ask = async |routes: Routes| {
+        let ask = async |name: Option<SiteName>, routes: Routes| {
             let http = Http::new(Arc::new(routes), Some(identity.clone()));
             let asked = http.json::<Status>(Method::GET, WITH_DELAYS, None);
-            Some(tokio::time::timeout(OTHER_SITES_TIMEOUT, asked).await.ok()?.ok()?.1)
+            let status = tokio::time::timeout(OTHER_SITES_TIMEOUT, asked).await.ok()?.ok()?.1;
+            // A site must not report under the name of another.
+            name.is_none_or(|name| name == status.site).then_some(status)
         };
-        let each = Routes::each(&self.context, now()).into_iter().map(|(_, routes)| ask(routes));
+        let each = Routes::each(&self.context, now()).into_iter().map(|(name, routes)| ask(name, routes));
         let mut all: BTreeMap<SiteName, Status> = BTreeMap::new();
         for status in futures::future::join_all(each).await.into_iter().flatten() {
             all.insert(status.site.clone(), status);

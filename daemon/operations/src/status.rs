@@ -67,7 +67,8 @@ pub fn elsewhere(here: &Status, others: &[Status]) -> Vec<Elsewhere> {
     all.extend(others.iter().filter(takes_part).find_map(|other| later_generation(here, other)));
     for other in others.iter().filter(takes_part) {
         // A site without a quorum does not learn that the workloads have moved.
-        for alarm in other.alarms.iter().filter(|alarm| other.quorum.held || alarm.name != NO_LEASE) {
+        let counts = |alarm: &&Notice| alarm.name != GENERATION_ENDED && (other.quorum.held || alarm.name != NO_LEASE);
+        for alarm in other.alarms.iter().filter(counts) {
             let same = |told: &Notice| {
                 let one = told.subject.is_some() && told.subject == alarm.subject;
                 told.name == alarm.name && (one || told.message == alarm.message)
@@ -184,18 +185,15 @@ pub fn to_prove(status: &Status, own: Option<KeyId>) -> Option<StatusIssue> {
 /// Returns everything that needs attention, the worst first.
 #[must_use]
 pub fn judge(status: &Status, elsewhere: &[Elsewhere], placings: Vec<StatusIssue>) -> Vec<StatusIssue> {
-    // All else that this node reports is outdated, and its advice is wrong.
-    if let Some(ended) = elsewhere.iter().find(|told| told.alarm.name == GENERATION_ENDED) {
-        return vec![ended.issue()];
-    }
-
     let mut issues = issues(status, crate::client::now());
     issues.extend(elsewhere.iter().map(Elsewhere::issue));
     // A node without a state knows no placements, and what an excluded site knows is outdated.
     if status.applied > 0 && !is_excluded(status) {
         issues.extend(placings);
     }
-    issues.sort_by_key(|issue| !issue.bad);
+
+    // An ended generation makes all other advice wrong. But it is only another site's word, so it must not hide anything.
+    issues.sort_by_key(|issue| (issue.name.as_deref() != Some(GENERATION_ENDED), !issue.bad));
     issues
 }
 
@@ -387,12 +385,12 @@ mod tests {
     }
 
     #[test]
-    fn later_generation_of_another_site_is_the_only_issue() {
+    fn later_generation_of_another_site_comes_first_and_hides_nothing() {
         let (mut here, mut sued) = (status(), status());
         (sued.site, sued.federation.generation) = ("sued".parse().unwrap(), 1);
         here.quorum.reachable = 1;
         let found = judge(&here, &elsewhere(&here, std::slice::from_ref(&sued)), Vec::new());
-        assert!(found.len() == 1 && found[0].bad && found[0].text.contains("can run twice"), "{found:?}");
+        assert!(found.len() > 1 && found[0].bad && found[0].text.contains("can run twice"), "{found:?}");
 
         here.node = Some(verbund_model::NodeId::mint(1, 2));
         assert!(elsewhere(&here, &[sued]).is_empty(), "a node of the new generation is only catching up");
