@@ -3,20 +3,31 @@
 use std::collections::BTreeSet;
 
 use verbund_lease::{RECENT, Standing};
-use verbund_machine::State;
-use verbund_model::resource::{Millis, VoterFinding};
+use verbund_machine::{Held, State};
+use verbund_model::resource::{CopyRole, Millis, Mode, PlacedCopy, VoterFinding, Workload};
 use verbund_model::{ClusterName, NodeId, SiteName};
 
 use crate::tasks::{LocalObservations, Task};
 
 /// Returns true if a task would find a site lost, or end one of its leases, although it is away as announced.
-pub(crate) fn is_postponed(task: &Task, state: &State, now: Millis) -> bool {
-    let site = match task {
-        Task::Ask(VoterFinding::Unreachable { site, .. }) => Some(site),
-        Task::Ask(VoterFinding::LeaseEnded { cluster, .. }) => state.cluster(cluster).map(|held| &held.value.site),
-        _ => None,
-    };
-    site.is_some_and(|site| state.is_away(site, now))
+pub(crate) fn is_postponed(task: &Task, state: &State, observations: &LocalObservations, now: Millis) -> bool {
+    match task {
+        Task::Ask(VoterFinding::Unreachable { site, .. }) => state.is_away(site, now),
+        Task::Ask(VoterFinding::LeaseEnded { cluster, .. }) => {
+            let is_away = state.cluster(cluster).is_some_and(|held| state.is_away(&held.value.site, now));
+            let is_awaited = |(workload, copy): (Held<Workload>, PlacedCopy)| {
+                copy.role == CopyRole::Stopping && matches!(workload.value.spec.mode, Mode::Exclusive { .. })
+            };
+
+            // A living agent needs the next generation, and an owner who moves a workload needs the end of this one.
+            is_away && !asks(observations, cluster) && !state.desired(cluster).any(is_awaited)
+        }
+        _ => false,
+    }
+}
+
+fn asks(observations: &LocalObservations, cluster: &ClusterName) -> bool {
+    observations.asked.get(cluster).is_some_and(|age| *age <= RECENT)
 }
 
 /// The absences during which this leader saw the site fall silent, by node and version. If a new leader misses that, the absence
@@ -52,6 +63,5 @@ impl Departures {
 /// end with the absence.
 fn agents_are_back(state: &State, observations: &LocalObservations, site: &SiteName) -> bool {
     let is_open = |cluster: &ClusterName| state.lease(cluster).is_some_and(|lease| lease.value.open);
-    let asks = |cluster: ClusterName| observations.asked.get(&cluster).is_some_and(|age| *age <= RECENT);
-    state.clusters_of(site).filter(is_open).all(asks)
+    state.clusters_of(site).filter(is_open).all(|cluster| asks(observations, &cluster))
 }

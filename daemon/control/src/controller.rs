@@ -101,7 +101,8 @@ impl<P: Port> Controller<P> {
         self.later.retain(|_, later| later.at + MAX_RETRY_DELAY > now);
         let due = self.due(&state, now).await;
         let clock = self.port.now().max(state.time());
-        let urgent = tasks(&state, &observations).into_iter().filter(|task| !is_postponed(task, &state, clock));
+        let urgent =
+            tasks(&state, &observations).into_iter().filter(|task| !is_postponed(task, &state, &observations, clock));
         let all = urgent.chain(self.departures.ended(&state, &observations, clock)).chain(due);
         let tasks: Vec<Task> = all.filter(|task| self.later.get(task).is_none_or(|later| later.at <= now)).collect();
         drop(state);

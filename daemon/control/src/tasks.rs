@@ -114,7 +114,8 @@ pub(crate) fn lease_facts<'a>(
         open: lease.is_some_and(|lease| lease.open),
         hold: hold(state),
         site_present: !state.is_lost(&cluster.site) && !state.is_excluded_site(&cluster.site),
-        asked: observations.asked.get(&cluster.name).copied(),
+        // Voters do not answer an excluded site, so its requests do not count.
+        asked: observations.asked.get(&cluster.name).copied().filter(|_| !state.is_excluded_site(&cluster.site)),
         voters,
         strictness: if state.timings().value.timings.one_liar { Strictness::OneLiar } else { Strictness::Majority },
         reports: &observations.reports,

@@ -6,11 +6,11 @@ use std::time::Duration;
 use verbund_control::{Controller, LocalObservations, Port, Said};
 use verbund_lease::Standing;
 use verbund_machine::State;
-use verbund_model::resource::{Millis, NodeAbsence, SignedFinding, VoterFinding};
+use verbund_model::resource::{FailoverAuthority, FenceLevel, Millis, Mode, NodeAbsence, SignedFinding, VoterFinding};
 use verbund_model::{Command, WrittenResource};
 
 use crate::Node;
-use crate::country::Country;
+use crate::country::{Country, apply, spec};
 use crate::support::build::name;
 
 const AWAY: Millis = 600_000;
@@ -107,4 +107,22 @@ async fn absence_ends_when_daemon_and_agent_have_returned() {
     assert_eq!(scene.after(Standing::Reachable, false).await, ["away"]);
 
     assert!(scene.after(Standing::Reachable, true).await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn stopping_copy_ends_the_lease_of_an_absent_site() {
+    let mut scene = Scene::new();
+    {
+        let country = &mut *scene.leader.node.0.lock().unwrap();
+        let mut spec = spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
+        spec.requirements.sites = [name("site-b")].into();
+        country.f.act(&country.ada(), apply("w", spec));
+    }
+    assert_eq!(scene.after(SILENT, false).await, ["away"]);
+
+    {
+        let country = &mut *scene.leader.node.0.lock().unwrap();
+        country.f.act(&country.ada(), Command::DeleteWorkload { name: name("w") });
+    }
+    assert_eq!(scene.after(SILENT, false).await, ["away", "lease ended"]);
 }
