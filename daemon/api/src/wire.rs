@@ -8,9 +8,16 @@ use serde_json::Value;
 use verbund_agent_core::Question;
 use verbund_identity::{AskedBy, LoginRequest};
 use verbund_model::resource::{CopyRole, Millis};
+use verbund_model::view::Kind;
 use verbund_model::{ClusterName, FederationId, KeyId, Outcome, Refusal, SiteName, WorkloadName};
 
 use crate::port::SessionInfo;
+
+/// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a kind that they do not know,
+/// so later kinds are sent only on request.
+pub fn watched_by_default() -> impl Iterator<Item = Kind> {
+    Kind::ALL.iter().copied().filter(|kind| *kind != Kind::NodeAbsence)
+}
 
 /// The header with the proof of who asks a question about a workload, as [`write_asked`] writes it.
 pub const VERBUND_ASKED: HeaderName = HeaderName::from_static("verbund-asked");

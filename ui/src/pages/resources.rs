@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use verbund_api::wire::watched_by_default;
 use verbund_client::failure::Failure;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::yaml;
@@ -13,17 +14,17 @@ use crate::html::{Block, Cell, Page, Table};
 use crate::parts::{documents, listing, path, search, section, sites};
 use crate::server::input::Input;
 
-/// Lists all kinds with their number of resources.
+/// Lists the kinds that the page follows, with their number of resources.
 pub fn kinds(ui: &WebUi) -> Page {
     let counts = ui.live.counts();
-    let row = |kind: &Kind| {
-        let count = counts.get(kind).copied().unwrap_or_default();
-        vec![Cell::link(name(*kind), path("/resources", kind.plural())), count.to_string().into()]
+    let row = |kind: Kind| {
+        let count = counts.get(&kind).copied().unwrap_or_default();
+        vec![Cell::link(name(kind), path("/resources", kind.plural())), count.to_string().into()]
     };
     let table = Table {
         caption: t!("page-resources"),
         head: vec![t!("column-kind"), t!("page-number")],
-        rows: Kind::ALL.iter().map(row).collect(),
+        rows: watched_by_default().map(row).collect(),
         empty: String::new(),
     };
     let title = t!("page-resources");

@@ -30,7 +30,7 @@ use crate::port::{Consistency, Federation, ReadState, WatchItem, WatchResult};
 use crate::position::Position;
 use crate::problem::{Problem, ProblemDocument, ProblemKind};
 use crate::service::{Service, check_reader, reader_name};
-use crate::wire::Bookmark;
+use crate::wire::{Bookmark, watched_by_default};
 
 /// Number of resources of a snapshot that are read together.
 const PAGE: usize = 256;
@@ -39,7 +39,8 @@ const PAGE: usize = 256;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WatchQuery {
-    /// Comma-separated plural names of kinds, such as `sites,catalogue`. Without it, the watch covers all kinds.
+    /// Comma-separated plural names of kinds, such as `sites,catalogue`. Without it, the watch covers all kinds
+    /// but absences of nodes.
     kinds: Option<String>,
     /// Position after which the watch begins: an index, `index.part`, or `now`. Without it, the watch begins with a
     /// snapshot of the whole state.
@@ -108,7 +109,7 @@ pub async fn watch<F: Federation>(
 }
 
 fn kinds(asked: Option<&str>) -> Result<Vec<Kind>, Problem> {
-    let Some(asked) = asked else { return Ok(Kind::ALL.to_vec()) };
+    let Some(asked) = asked else { return Ok(watched_by_default().collect()) };
     let find = |text: &str| Kind::ALL.iter().find(|k| k.plural() == text).copied();
     let found: Option<Vec<Kind>> = asked.split(',').take(64).map(find).collect();
     let mut found = found.ok_or_else(|| {
