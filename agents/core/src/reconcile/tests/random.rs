@@ -166,6 +166,30 @@ fn play(mode: verbund_model::resource::Mode, ignores_lease: bool, events: &[Even
     Ok(world)
 }
 
+/// Returns true if the agent alone, without a new epoch, reaches the desired role: an active copy is ready, and a stopping one has
+/// its receipt.
+fn heals(world: &mut World, right: Right) -> bool {
+    // An action may fail because an earlier one of its round changed the object. The next round repeats it.
+    world.right = right;
+    for _ in 0..12 {
+        world.run(&Event::Act(usize::MAX)).unwrap();
+        world.run(&Event::Settle).unwrap();
+    }
+
+    let actions = world.look();
+    let epoch = world.copy.epoch;
+    let mut pods = world.toy.pods.values().filter(|pod| !pod.is_replica && !pod.ended).peekable();
+    match world.copy.role {
+        DesiredRole::Active => {
+            // A parallel copy may keep pods of earlier epochs.
+            let may_run = |pod: &ObservedPod| pod.epoch == epoch || !world.copy.is_exclusive();
+            phase(&actions) == Some(CopyPhase::Ready) && pods.peek().is_some() && pods.all(may_run)
+        }
+        DesiredRole::Stopping => actions.iter().any(|action| action.act == Act::SignReceipt { epoch }),
+        _ => pods.next().is_none(),
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(200))]
     #[test]
@@ -176,6 +200,15 @@ proptest! {
         if let Err(broken) = play(mode, false, &events) {
             prop_assert!(false, "{broken}");
         }
+    }
+
+    #[test]
+    fn copy_reaches_its_role_once_the_lease_is_held(
+        events in prop::collection::vec(event(), 0..60),
+        mode in prop_oneof![Just(EXCLUSIVE), Just(GUARDED), Just(PARALLEL)],
+    ) {
+        let mut world = play(mode, false, &events).unwrap();
+        prop_assert!(heals(&mut world, HELD.right), "{:?} is not reached", world.copy.role);
     }
 
     #[test]
@@ -199,4 +232,12 @@ fn checks_detect_an_agent_that_ignores_the_lease() {
     assert!(play(EXCLUSIVE, true, &events).is_err());
     assert!(play(EXCLUSIVE, false, &events).is_ok());
     assert!(play(PARALLEL, true, &events).is_ok(), "parallel copies need no lease");
+}
+
+/// Positive control for the check of healing.
+#[test]
+fn exclusive_copy_does_not_heal_without_a_lease() {
+    let mut world = play(EXCLUSIVE, false, &[]).unwrap();
+    assert!(!heals(&mut world, Right::None));
+    assert!(heals(&mut world, HELD.right));
 }
