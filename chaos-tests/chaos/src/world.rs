@@ -44,8 +44,6 @@ pub struct Outage {
 pub struct Record {
     /// The clients' history of each federation generation that has ended, with the last index that the next one kept.
     pub histories: Vec<(History, u64)>,
-    /// When each recovery began.
-    pub recoveries: Vec<Millis>,
     /// When no daemon of a site ran.
     pub dead_sites: Vec<Outage>,
     pub paused_agents: Vec<Outage>,
@@ -131,7 +129,7 @@ impl World {
 
     /// Starts the clients of the current federation generation.
     pub fn start_load(&mut self) -> Result<()> {
-        let generation = u32::try_from(self.record.recoveries.len())?;
+        let generation = u32::try_from(self.record.histories.len())?;
         let first = self.desk.endpoint(self.any_node()?)?;
         self.load = Some(self.runtime.block_on(Load::start(self.author.clone(), generation, &first))?);
 

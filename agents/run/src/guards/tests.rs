@@ -45,7 +45,7 @@ fn copy(workload: &WorkloadName) -> DesiredCopy {
 fn desk() -> (Desk, Arc<Counting>) {
     let cluster = ClusterName::new("alpha").unwrap();
     let shared = Shared::new(AgentConfig::new(cluster.clone()), Arc::new(SystemClock));
-    shared.registered(Incarnation(1));
+    shared.registered(Incarnation(1), 0);
     let here = WorkloadName::new("here").unwrap();
     let workloads = [(here.clone(), Arc::new(copy(&here)))].into();
     let desired = Desired { index: 1, workloads, ..Desired::nothing(cluster) };

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use verbund_kit::author::now;
 use verbund_testbed::until_blocking;
 
 use crate::desk::COORDINATOR;
@@ -33,7 +32,7 @@ pub fn recover(world: &mut World, site: SiteNumber) -> Result<()> {
 /// Recovers from a backup, after all nodes were lost.
 pub fn restore(world: &mut World, site: SiteNumber) -> Result<()> {
     let survivor = world.nodes_of(site)[0];
-    let backup = world.desk.path(&format!("backup-{}", world.record.recoveries.len()));
+    let backup = world.desk.path(&format!("backup-{}", world.record.histories.len()));
     world.desk.insist(COORDINATOR, &world.machines[survivor], &format!("backup create --out {backup}"))?;
     restart_agents(world, site)?;
 
@@ -60,7 +59,6 @@ fn restart_agents(world: &mut World, except: SiteNumber) -> Result<()> {
 
 /// Recovers from the only node that runs, and gives all other machines new nodes, one right after the other.
 fn found_again(world: &mut World, survivor: usize) -> Result<()> {
-    world.record.recoveries.push(now());
     let (desk, at) = (&world.desk, &world.machines[survivor]);
 
     let plan = until_blocking("the end of the survivor's log", FOUNDED, || {
@@ -70,6 +68,9 @@ fn found_again(world: &mut World, survivor: usize) -> Result<()> {
         Ok(plan)
     })?;
     let kept = plan["answered"][0]["signed"]["end"]["index"].as_u64().context("the log has no end")?;
+    world.stop_load(kept);
+
+    let (desk, at) = (&world.desk, &world.machines[survivor]);
     let missing = plan["missing"].as_array().into_iter().flatten().filter_map(|one| one["site"].as_str());
     let absent: std::collections::BTreeSet<String> = missing.map(|site| format!("--absent {site}=destroyed")).collect();
 
@@ -81,7 +82,6 @@ fn found_again(world: &mut World, survivor: usize) -> Result<()> {
         &format!("federation recover --reason chaos {absent} --yes --out {file}"),
     )?;
     desk.insist_on(&[0, 4], COORDINATOR, at, &format!("submit {file}"))?;
-    world.stop_load(kept);
 
     for at in world.positions(|machine| !machine.runs()) {
         let old = world.machines[at].lose_data()?;

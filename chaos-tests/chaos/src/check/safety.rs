@@ -61,7 +61,7 @@ pub fn exclusive_workloads(world: &World) -> Result<()> {
 
     for name in world.workloads.keys().filter(|name| name.starts_with("exclusive")) {
         let copies = serving.of(name).iter().map(|span| copy(span, &world.record.paused_agents));
-        one_at_a_time(&copies.collect::<Result<Vec<_>>>()?, &world.record.recoveries).context(name.clone())?;
+        one_at_a_time(&copies.collect::<Result<Vec<_>>>()?).context(name.clone())?;
     }
     Ok(())
 }
@@ -80,18 +80,12 @@ fn copy(span: &Span, pauses: &[Outage]) -> Result<Copy> {
     Ok(Copy { cluster: span.cluster.clone(), epoch: span.epoch, from, until })
 }
 
-fn one_at_a_time(copies: &[Copy], recoveries: &[Millis]) -> Result<()> {
+fn one_at_a_time(copies: &[Copy]) -> Result<()> {
     for (position, later) in copies.iter().enumerate() {
         for earlier in copies[..position].iter().filter(|earlier| earlier.cluster != later.cluster) {
             let overlap = earlier.until.min(later.until).saturating_sub(later.from);
             ensure!(overlap == 0, "I5: two copies for {overlap} ms: {earlier:?} and {later:?}");
-
-            // A recovery forgets the epochs of the entries that it loses.
-            let is_recovered = recoveries.iter().any(|at| (earlier.from..=later.from).contains(at));
-            ensure!(
-                is_recovered || earlier.epoch < later.epoch,
-                "I6: the epoch did not rise: {earlier:?}, then {later:?}"
-            );
+            ensure!(earlier.epoch < later.epoch, "I6: the epoch did not rise: {earlier:?}, then {later:?}");
         }
     }
     Ok(())
@@ -166,14 +160,11 @@ mod tests {
 
     #[test]
     fn overlap_and_repeated_epoch_are_reported() {
-        let error = |second, recoveries| {
-            one_at_a_time(&[at("a", 1, 0, 10), second], recoveries).err().map(|error| error.to_string())
-        };
+        let error = |second| one_at_a_time(&[at("a", 1, 0, 10), second]).err().map(|error| error.to_string());
 
-        assert_eq!(error(at("b", 2, 10, 20), &[]), None);
-        assert!(error(at("b", 2, 7, 20), &[8]).unwrap().contains("two copies for 3 ms"));
-        assert!(error(at("b", 1, 12, 20), &[]).unwrap().contains("I6"));
-        assert_eq!(error(at("b", 1, 12, 20), &[11]), None, "a recovery may repeat an epoch");
+        assert_eq!(error(at("b", 2, 10, 20)), None);
+        assert!(error(at("b", 2, 7, 20)).unwrap().contains("two copies for 3 ms"));
+        assert!(error(at("b", 1, 12, 20)).unwrap().contains("I6"));
     }
 
     #[test]

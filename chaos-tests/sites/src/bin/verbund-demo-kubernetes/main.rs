@@ -62,7 +62,9 @@ async fn run(options: &Options) -> Result<()> {
 
 async fn start(options: &Options) -> Result<(Trial, Process)> {
     println!("1. Two sites start, each with a Kubernetes cluster of its own, and a third that votes");
-    println!("   The demo uses the quick timings: a silent site is lost after 2 s. A federation for real use waits 9 s.");
+    println!(
+        "   The demo uses the quick timings: a silent site is lost after 2 s. A federation for real use waits 9 s."
+    );
     let federation = Federation::up(&options.directory, &Plan::of(3, Guards::Real)).await?;
     let mut trial = Trial::prepare(federation).await?;
     println!("2. A Fachverfahren that may never run twice is applied, with a fallback at least 200 km away");
