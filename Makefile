@@ -11,7 +11,7 @@ help:
 	@echo "make demo           run three sites on this machine, until Ctrl-C"
 	@echo "make test           run every test"
 	@echo "make chaos          run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules"
-	@echo "make chaos-controls check that make chaos finds eight bugs that are put in on purpose (root)"
+	@echo "make chaos-controls check that make chaos finds nine bugs that are put in on purpose (root)"
 	@echo "make soak           run new seeds of make chaos for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos selects"
 	@echo "make check          run what CI runs: format, lints, dependencies, purity, tests"
 	@echo "make bench          measure the planner, and compare with etcd; prints tables and the path of a JSON list"
@@ -148,7 +148,7 @@ test: prerequisites kubernetes helm
 	@.ci/test
 
 # The saved schedules and these seeds must take less than 8 minutes.
-chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 1 2
+chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2 6
 
 chaos:
 	@.ci/prerequisites chaos

@@ -3,16 +3,18 @@
 mod recovery;
 
 use std::process::Command;
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use tokio::time::timeout;
 use verbund_api::Status;
 use verbund_keys::KeyLabel;
-use verbund_kit::api::{Watch, log_in};
+use verbund_kit::api::{ApiEndpoint, Watch, log_in};
 use verbund_kit::market::{DELIVERY, ENTRY, ORDER, TEMPLATE};
 use verbund_kit::placements::Placed;
 use verbund_testbed::run;
+use verbund_tls::LiveIdentity;
 
 use crate::desk::{COORDINATOR, CUSTOMER, OWNER};
 use crate::schedule::{Act, SiteNumber};
@@ -103,6 +105,7 @@ fn exclude(world: &mut World, site: SiteNumber) -> Result<()> {
     let ours = world.desk.endpoint(at)?;
     let (identity, mut watch) = world.runtime.block_on(async {
         let identity = log_in(&theirs, &world.author).await?;
+        ensure!(reads(&ours, &identity).await, "a certificate of s{site} does not read before the exclusion");
         let watch = Watch::open(&mut ours.connect(Some(&identity)).await?, &["catalogue"]).await?;
         anyhow::Ok((identity, watch))
     })?;
@@ -115,11 +118,15 @@ fn exclude(world: &mut World, site: SiteNumber) -> Result<()> {
         let ended = timeout(CUT_OFF, async { while watch.next().await.is_ok() {} }).await;
         ensure!(ended.is_ok(), "I7: a stream with a certificate of s{site} is still open after its exclusion");
 
-        let read = async { ours.connect(Some(&identity)).await?.get("/v1/sites").await };
-        ensure!(!read.await.is_ok_and(|answer| answer.status.is_success()), "I7: a certificate of s{site} still reads");
+        ensure!(!reads(&ours, &identity).await, "I7: a certificate of s{site} still reads");
         Ok(())
     })?;
     forget_site(world, site)
+}
+
+async fn reads(at: &ApiEndpoint, identity: &Arc<LiveIdentity>) -> bool {
+    let read = async { at.connect(Some(identity)).await?.get("/v1/sites?consistency=stale").await };
+    timeout(CUT_OFF, read).await.is_ok_and(|answer| answer.is_ok_and(|answer| answer.status.is_success()))
 }
 
 fn forget_site(world: &mut World, site: SiteNumber) -> Result<()> {

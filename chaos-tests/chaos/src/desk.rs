@@ -24,7 +24,7 @@ pub const OWNER: &str = "o1";
 pub const CUSTOMER: &str = "kiel";
 
 /// How long a person repeats a command that fails.
-const PATIENCE: Duration = Duration::from_secs(90);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(90);
 /// The exit code of a change without an answer.
 const UNKNOWN: i32 = 7;
 
@@ -103,15 +103,15 @@ impl Desk {
 
     /// Repeats a command until it ends with one of `codes`.
     pub fn insist_on(&self, codes: &[i32], person: &str, at: &Machine, line: &str) -> Result<Said> {
-        let (start, mut has_failed, mut was_unknown) = (Instant::now(), false, false);
+        let (start, mut line, mut has_failed) = (Instant::now(), line.to_owned(), false);
         loop {
-            let said = self.say(person, at, line)?;
-            // A refusal after an unknown outcome means that the earlier try has taken effect.
-            if codes.contains(&said.code) || (was_unknown && said.code == 1) {
+            let said = self.say(person, at, &line)?;
+            if codes.contains(&said.code) {
                 return Ok(said);
             }
 
-            if start.elapsed() > PATIENCE || said.code == 2 {
+            crate::interrupt::check()?;
+            if start.elapsed() > RETRY_TIMEOUT || said.code == 2 {
                 bail!(
                     "verbund {line}, as {person} at {}: exit code {}\n{}{}",
                     at.name(),
@@ -126,7 +126,12 @@ impl Desk {
                     said.err.lines().find(|line| line.starts_with("error")).unwrap_or(&said.err)
                 );
             }
-            was_unknown |= said.code == UNKNOWN;
+
+            // After an unknown outcome, the error names the command that sends the same change again.
+            let retry = said.err.split_once("verbund retry ").filter(|_| said.code == UNKNOWN);
+            if let Some(change) = retry.and_then(|(_, rest)| rest.split_whitespace().next()) {
+                line = format!("retry {change}");
+            }
             std::thread::sleep(Duration::from_millis(500));
         }
     }

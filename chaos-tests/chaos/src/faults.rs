@@ -1,4 +1,4 @@
-//! Makes faults, proves that each one happened, and repairs them.
+//! Makes faults, checks that they happened, and repairs them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -33,6 +33,7 @@ pub struct Void(String);
 /// The faults since the last repair. Nodes are positions in [`World::machines`].
 #[derive(Default)]
 pub struct Faults {
+    is_open: bool,
     hit: BTreeSet<usize>,
     /// Nodes that run on an old copy of their disk.
     on_old_disk: BTreeSet<usize>,
@@ -43,6 +44,9 @@ pub struct Faults {
 impl Faults {
     /// Begins a fault. Returns the names of the nodes that it has hit.
     pub fn begin(&mut self, world: &mut World, fault: Fault) -> Result<Vec<String>> {
+        self.expect_no_crash(world)?;
+
+        self.is_open = true;
         let before = self.hit.clone();
         match fault {
             Fault::Kill(target) => self.take(world, target)?.kill()?,
@@ -85,6 +89,7 @@ impl Faults {
 
     /// Ends all faults. Fails if a daemon has ended without a reason.
     pub fn repair(&mut self, world: &mut World) -> Result<()> {
+        self.is_open = false;
         world.testbed.heal()?;
         for at in std::mem::take(&mut self.on_old_disk) {
             let machine = &mut world.machines[at];
@@ -113,19 +118,32 @@ impl Faults {
 
     /// Starts the daemons that faults have ended. Fails if a daemon or an agent has ended without a reason.
     pub fn revive(&mut self, world: &mut World) -> Result<()> {
-        for at in world.positions(|_| true) {
-            let machine = &mut world.machines[at];
-            if !machine.runs() && self.may_end.remove(&at) {
-                machine.kill()?;
+        self.expect_no_crash(world)?;
+
+        for at in world.positions(|machine| !machine.runs()) {
+            // A daemon that has ended since the check above is found by the next one.
+            if self.may_end.remove(&at) {
+                world.machines[at].kill()?;
             }
-            machine.expect_no_crash()?;
-            machine.start(&world.desk.cli)?;
+            world.machines[at].start(&world.desk.cli)?;
+        }
+        Ok(())
+    }
+
+    fn expect_no_crash(&self, world: &mut World) -> Result<()> {
+        for at in world.positions(|_| true).into_iter().filter(|at| !self.may_end.contains(at)) {
+            world.machines[at].expect_no_crash()?;
         }
 
         for site in world.sites.values_mut().filter(|site| site.member && site.agent.runs()) {
             site.agent.process()?.expect_running()?;
         }
         Ok(())
+    }
+
+    /// Returns true if a fault may still last.
+    pub const fn is_open(&self) -> bool {
+        self.is_open
     }
 
     /// Notes that the federation has healed. From now on, no earlier fault is a reason to end.
@@ -206,13 +224,21 @@ impl Faults {
         machine.kill()?;
         fs::rename(machine.data(), machine.disk.path("newer"))?;
         fs::rename(copy, machine.data())?;
+        machine.disk.sync()?;
         self.on_old_disk.insert(at);
         machine.start(&world.desk.cli)?;
 
         until_blocking("the end of a node on an old disk", HAPPEN, || {
             ensure!(!machine.runs(), "{} still runs", machine.name());
             Ok(())
-        })
+        })?;
+        let log = machine.daemon()?.log_tail();
+        ensure!(
+            log.contains("old copy"),
+            "{} did not name the old copy as the reason for its end:\n{log}",
+            machine.name()
+        );
+        machine.kill()
     }
 
     fn power_off(&mut self, world: &mut World, nodes: Vec<usize>) -> Result<()> {
@@ -229,6 +255,7 @@ impl Faults {
         let silent =
             world.positions(|machine| world.metric(machine.address(crate::machine::METRICS), "raft_voter").is_err());
         let voters = world.positions(|machine| world.reports(machine, "raft_voter"));
+        ensure!(!voters.is_empty(), Void("no voter answers".to_owned()));
 
         // A node that does not answer may vote, and may come back in a moment.
         for at in voters.iter().take(voters.len() / 2 + 1).chain(&silent) {
@@ -297,12 +324,11 @@ fn shim(machine: &Machine, setting: Field, value: i64, count: Field) -> Result<(
     })
 }
 
-/// Fails one fsync after the other. Fails unless the daemon ends (I13). It may survive those of files other than its log.
+/// Fails one fsync of the Raft log. The daemon must end (I13).
 fn fail_fsync(machine: &mut Machine) -> Result<()> {
     shim(machine, Field::Fail, 1, Field::Failed)?;
 
     until_blocking("the end of a daemon after a failed fsync", HAPPEN, || {
-        machine.shim.set(Field::Fail, 1)?;
         ensure!(!machine.runs(), "{} still runs", machine.name());
         Ok(())
     })?;

@@ -30,8 +30,18 @@ pub struct History {
     pub watched: Vec<u64>,
     /// Reads that returned less than was acknowledged before they began.
     pub stale_reads: Vec<String>,
+    /// For each writer, how often a write and the read after it have succeeded.
+    rounds: BTreeMap<String, u64>,
     /// The highest acknowledged index of each entry.
     newest: BTreeMap<String, u64>,
+}
+
+/// How much the clients have done so far.
+pub struct Progress {
+    /// Successful rounds of a write and a read, by the name of the node.
+    pub rounds: BTreeMap<String, u64>,
+    /// The number of changes that the watcher has got.
+    pub watched: usize,
 }
 
 struct Shared {
@@ -79,7 +89,7 @@ impl Load {
     pub fn write_at(&mut self, name: &str, endpoint: ApiEndpoint) {
         lock(&self.shared.endpoints).push(endpoint.clone());
 
-        let (shared, name) = (Arc::clone(&self.shared), format!("w-{name}"));
+        let (shared, name) = (Arc::clone(&self.shared), name.to_owned());
         self.tasks.spawn(async move {
             loop {
                 // Faults make requests fail. A write without an answer may or may not be in the log.
@@ -89,10 +99,9 @@ impl Load {
         });
     }
 
-    /// Returns the highest indexes that were acknowledged and watched.
-    pub fn progress(&self) -> (u64, u64) {
+    pub fn progress(&self) -> Progress {
         let history = lock(&self.shared.history);
-        (history.newest.values().copied().max().unwrap_or(0), history.watched.last().copied().unwrap_or(0))
+        Progress { rounds: history.rounds.clone(), watched: history.watched.len() }
     }
 
     pub async fn stop(mut self) -> History {
@@ -119,7 +128,10 @@ impl Shared {
                 self.sign(at, Command::ApplyCatalogueEntry { name: entry, organisation, schema_version: 1, document })?;
 
             let answer = timeout(TRY, stream.submit(&envelope)).await??;
-            if let StreamAnswer::Outcome { outcome: Outcome::Accepted(Accepted::Changed { version }), .. } = answer {
+            let StreamAnswer::Outcome { outcome: Outcome::Accepted(Accepted::Changed { version }), .. } = answer else {
+                anyhow::bail!("{answer:?}");
+            };
+            {
                 let mut history = lock(&self.history);
                 history.acknowledged.push((envelope.payload_hash(), version));
                 history.newest.insert(name.to_owned(), version);
@@ -127,6 +139,7 @@ impl Shared {
 
             sleep(PACE).await;
             timeout(TRY, self.read(&mut connection, name)).await??;
+            *lock(&self.history).rounds.entry(name.to_owned()).or_default() += 1;
         }
     }
 

@@ -5,6 +5,7 @@ pub mod shim;
 
 use std::fs;
 use std::net::SocketAddr;
+use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -118,8 +119,9 @@ impl Machine {
     /// Stops the daemon in order. Fails if it takes too long, or ends with an error.
     pub fn terminate(&mut self) -> Result<()> {
         let status = self.daemon.take().context("the daemon does not run")?.terminate(STOP)?;
-        // A daemon that is still starting has no handler for the signal yet, and so no exit code.
-        ensure!(status.code().is_none_or(|code| code == 0), "{} ended with {status} after SIGTERM", self.name());
+        // A daemon that is still starting has no handler for the signal yet.
+        let is_orderly = status.success() || status.signal() == Some(Signal::TERM.as_raw());
+        ensure!(is_orderly, "{} ended with {status} after SIGTERM", self.name());
         Ok(())
     }
 

@@ -14,6 +14,7 @@ mod check;
 mod desk;
 mod faults;
 mod generate;
+mod interrupt;
 mod load;
 mod machine;
 mod run;
@@ -51,7 +52,7 @@ struct Options {
     /// Only print the schedules.
     #[arg(long, conflicts_with = "minutes")]
     print: bool,
-    /// Directory for disks and logs. Those of runs that fail stay there.
+    /// Directory for disks and logs. The logs of runs that fail or are void stay there.
     #[arg(long, default_value = "/var/tmp/verbund-chaos")]
     directory: PathBuf,
 }
@@ -75,6 +76,7 @@ fn main() -> Result<ExitCode> {
     }
 
     let (runtime, start) = (Runtime::new()?, Instant::now());
+    interrupt::listen(&runtime)?;
     let time = Duration::from_secs(60 * options.minutes.unwrap_or(0));
     let new_seeds = std::iter::from_fn(|| (start.elapsed() < time).then(|| rand::random::<u32>().to_string()));
 
@@ -88,7 +90,7 @@ fn main() -> Result<ExitCode> {
 
     summary.print(start.elapsed());
     // A new seed may ask for something impossible. A run that was named must happen.
-    let is_void = summary.void.iter().any(|name| options.runs.contains(name));
+    let is_void = summary.passed.is_empty() || summary.void.iter().any(|name| options.runs.contains(name));
     Ok(if summary.failed.is_empty() && !is_void { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
@@ -113,7 +115,12 @@ impl Summary {
             println!("== {name}: nodes of each site {nodes:?}, timings {timings:?}, delay {delay}");
             let directory = tempfile::Builder::new().prefix("").tempdir_in(parent)?.keep();
 
-            match run::run(runtime.handle().clone(), &directory, &schedule) {
+            let file = directory.join("schedule.json");
+            fs::write(&file, format!("{schedule}\n"))?;
+
+            let result = run::run(runtime.handle().clone(), &directory, &schedule);
+            interrupt::check()?;
+            match result {
                 Ok(counts) => {
                     println!("passed");
                     self.counts.add(counts);
@@ -122,8 +129,6 @@ impl Summary {
                 }
                 Err(error) if error.is::<Void>() => println!("{error:#}\nlogs: {}", directory.display()),
                 Err(error) => {
-                    let file = directory.join("schedule.json");
-                    fs::write(&file, format!("{schedule}\n"))?;
                     println!("FAILED: {error:#}\n\n{schedule}\n\nlogs:  {}", directory.display());
                     println!(
                         "again: make chaos RUNS={name}\nkeep:  cp {} chaos-tests/chaos/schedules/NAME.json",

@@ -11,7 +11,7 @@ use verbund_kit::Serving;
 use verbund_kit::serving::Span;
 
 use crate::check::{healing, safety};
-use crate::faults::Faults;
+use crate::faults::{Faults, Void};
 use crate::schedule::{Fault, Schedule, Step};
 use crate::world::World;
 
@@ -52,20 +52,33 @@ pub fn run(runtime: Handle, directory: &Path, schedule: &Schedule) -> Result<Cou
     let mut run = Run { world, faults: Faults::default(), counts: Counts::default(), calm_since: Instant::now() };
     run.counts.kinds.extend(schedule.delay.then(|| ("delay".to_owned(), 1)));
 
-    let steps = [Step::Heal].into_iter().chain(schedule.steps.iter().copied()).chain([Step::Repair, Step::Heal]);
-    for step in steps {
-        let began = jiff::Timestamp::now();
-        let remark = run.step(step).with_context(|| format!("in the step {step}, which began at {began:.3}"))?;
-        println!("  {} {step} {remark}", began.strftime("%T%.3f"));
-    }
+    // A fault may fail to happen because the federation is stuck. So a void run must heal and be safe, too.
+    let planned = match run.steps(&[Step::Heal]).and_then(|()| run.steps(&schedule.steps)) {
+        Err(error) if !error.is::<Void>() => return Err(error),
+        planned => planned,
+    };
+    run.steps(&[Step::Heal])?;
 
     run.world.stop_load(u64::MAX);
     safety::check(&run.world)?;
+    planned?;
+
     run.counts.acknowledged = run.world.record.histories.iter().map(|(history, _)| history.acknowledged.len()).sum();
     Ok(run.counts)
 }
 
 impl Run {
+    fn steps(&mut self, steps: &[Step]) -> Result<()> {
+        for step in steps {
+            crate::interrupt::check()?;
+
+            let began = jiff::Timestamp::now();
+            let remark = self.step(*step).with_context(|| format!("in the step {step}, which began at {began:.3}"))?;
+            println!("  {} {step} {remark}", began.strftime("%T%.3f"));
+        }
+        Ok(())
+    }
+
     /// Carries out a step, and returns a remark for its line.
     fn step(&mut self, step: Step) -> Result<String> {
         if let Some(kind) = step.kind() {
@@ -90,6 +103,10 @@ impl Run {
 
     /// Returns the time from the last fault or act until the federation had healed.
     fn heal(&mut self) -> Result<Duration> {
+        if self.faults.is_open() {
+            self.step(Step::Repair)?;
+        }
+
         let healed = healing::wait(&mut self.world, &mut self.faults, self.calm_since);
         // Two copies are worse than none, so they are reported first.
         safety::exclusive_workloads(&self.world)?;

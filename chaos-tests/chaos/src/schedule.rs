@@ -34,7 +34,7 @@ pub enum Step {
     Wait(u64),
     /// Ends all faults, and starts the processes that they ended.
     Repair,
-    /// Waits until the federation has healed.
+    /// Repairs the faults that still last, and waits until the federation has healed.
     Heal,
     Act(Act),
     /// A fault of 6 s in a healed federation, which must not move or stop anything, or open an incident.
@@ -71,7 +71,7 @@ pub enum Fault {
     Loss(Target, u8),
     /// Each fsync takes this many milliseconds longer.
     SlowDisk(Target, u32),
-    /// The next fsync fails.
+    /// The next fsync of the Raft log fails.
     FailingDisk(Target),
     FullDisk(Target),
     /// The node starts on a copy of its disk that is some seconds old. The repair puts the newer one back.

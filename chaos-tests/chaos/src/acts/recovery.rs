@@ -17,6 +17,7 @@ const LOST_ENTRIES: Duration = Duration::from_secs(4);
 /// Recovers from a node that was cut off before the others were lost.
 pub fn recover(world: &mut World, site: SiteNumber) -> Result<()> {
     let survivor = world.nodes_of(site)[0];
+    let kept = applied(world, survivor)?;
     for other in world.machines.iter().filter(|other| other.name() != world.machines[survivor].name()) {
         world.testbed.cut(world.machines[survivor].name(), other.name())?;
     }
@@ -26,14 +27,22 @@ pub fn recover(world: &mut World, site: SiteNumber) -> Result<()> {
         world.machines[at].kill()?;
     }
     world.testbed.heal()?;
-    found_again(world, survivor)
+    found_again(world, survivor, kept)
 }
 
 /// Recovers from a backup, after all nodes were lost.
 pub fn restore(world: &mut World, site: SiteNumber) -> Result<()> {
     let survivor = world.nodes_of(site)[0];
+    let kept = applied(world, survivor)?;
     let backup = world.desk.path(&format!("backup-{}", world.record.histories.len()));
-    world.desk.insist(COORDINATOR, &world.machines[survivor], &format!("backup create --out {backup}"))?;
+
+    // A backup ends at the last index that a majority has signed.
+    until_blocking("a backup with the latest writes", FOUNDED, || {
+        let _ = std::fs::remove_file(&backup);
+        let made = world.desk.json(COORDINATOR, &world.machines[survivor], &format!("backup create --out {backup}"))?;
+        ensure!(made["head"]["index"].as_u64() >= Some(kept), "it does not reach {kept}: {made}");
+        Ok(())
+    })?;
     restart_agents(world, site)?;
 
     world.machines.iter_mut().try_for_each(crate::machine::Machine::kill)?;
@@ -43,7 +52,12 @@ pub fn restore(world: &mut World, site: SiteNumber) -> Result<()> {
     world.desk.local(&format!("backup restore {backup} --found --federation {id} {places}"))?;
     world.start_with_root(survivor, &old)?;
 
-    found_again(world, survivor)
+    found_again(world, survivor, kept)
+}
+
+fn applied(world: &World, at: usize) -> Result<u64> {
+    let status = world.get(&mut world.connect(&world.machines[at])?, "/v1/status")?;
+    status["applied"].as_u64().context("the status has no index")
 }
 
 /// Restarts the agents of all sites but one.
@@ -57,8 +71,10 @@ fn restart_agents(world: &mut World, except: SiteNumber) -> Result<()> {
     Ok(())
 }
 
-/// Recovers from the only node that runs, and gives all other machines new nodes, one right after the other.
-fn found_again(world: &mut World, survivor: usize) -> Result<()> {
+/// Recovers from the only node that runs, and gives all other machines new nodes, one right after the other. Writes up to the
+/// index `kept` must survive.
+fn found_again(world: &mut World, survivor: usize, kept: u64) -> Result<()> {
+    world.stop_load(kept);
     let (desk, at) = (&world.desk, &world.machines[survivor]);
 
     let plan = until_blocking("the end of the survivor's log", FOUNDED, || {
@@ -67,10 +83,6 @@ fn found_again(world: &mut World, survivor: usize) -> Result<()> {
         ensure!(plan["answered"][0].is_object() && plan["quorumStands"] == false, "{plan}");
         Ok(plan)
     })?;
-    let kept = plan["answered"][0]["signed"]["end"]["index"].as_u64().context("the log has no end")?;
-    world.stop_load(kept);
-
-    let (desk, at) = (&world.desk, &world.machines[survivor]);
     let missing = plan["missing"].as_array().into_iter().flatten().filter_map(|one| one["site"].as_str());
     let absent: std::collections::BTreeSet<String> = missing.map(|site| format!("--absent {site}=destroyed")).collect();
 

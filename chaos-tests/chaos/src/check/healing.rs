@@ -1,6 +1,6 @@
 //! Checks that the federation heals without any person (I18).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
@@ -14,57 +14,74 @@ use verbund_testbed::run;
 
 use crate::desk::OWNER;
 use crate::faults::Faults;
-use crate::machine::METRICS;
+use crate::load::Progress;
+use crate::machine::{METRICS, Machine};
 use crate::world::{Site, World, ZONE, ingress};
 
 /// The federation must have healed this long after the last fault.
 pub const HEALED_WITHIN: Duration = Duration::from_secs(90);
 /// An exclusive workload may be down for this long before `verbund status` must be red. It covers a failover.
 const UNNOTICED: Duration = Duration::from_secs(40);
-const PAUSE: Duration = Duration::from_millis(400);
+const LOOK_INTERVAL: Duration = Duration::from_millis(400);
+/// A lease was renewed if its end has moved by more than this error of measurement.
+const RENEWED: Duration = Duration::from_millis(400);
+/// The exit code of `verbund status` for alarms.
+const RED: i32 = 3;
 /// Warnings about the way in which the harness has set the federation up.
-const TRUE_WARNINGS: [&str; 1] = ["revocation-list-unpublished"];
+const EXPECTED_WARNINGS: [&str; 1] = ["revocation-list-unpublished"];
 
 /// Waits until the federation has healed, and returns the time since `start`. Fails with what is still wrong.
 pub fn wait(world: &mut World, faults: &mut Faults, start: Instant) -> Result<Duration> {
-    let written = world.load.as_ref().context("no client runs")?.progress().0;
-    let (mut all_served, mut first_ends) = (Instant::now(), None);
+    let before = world.load.as_ref().context("no client runs")?.progress();
+    let (mut first_ends, mut down_since) = (None, BTreeMap::new());
 
     loop {
+        crate::interrupt::check()?;
         faults.revive(world)?;
+
+        let healed = leases(world, &mut first_ends).and_then(|()| look(world, &before));
         let took = start.elapsed();
-        let Err(wrong) = leases(world, &mut first_ends).and_then(|()| look(world, written)) else {
-            faults.forget();
-            return Ok(start.elapsed());
-        };
-
-        match exclusive_workload_down(world)? {
-            None => all_served = Instant::now(),
-            Some(name) if all_served.elapsed() > UNNOTICED => {
-                let said = world.desk.say(OWNER, world.any_node()?, "status")?;
-                let hidden = [0, 4].contains(&said.code) && exclusive_workload_down(world)?.is_some();
-                ensure!(!hidden, "I18: {name} is down, and status is not red ({wrong:#}):\n{}", said.out);
-                all_served = Instant::now();
-            }
-            Some(_) => {}
-        }
-
         if took > HEALED_WITHIN {
+            let wrong = healed.map_or_else(|wrong| format!("{wrong:#}"), |()| "it has healed only now".to_owned());
             let said = world.desk.say(OWNER, world.any_node()?, "status")?;
-            bail!("I18: not healed after {HEALED_WITHIN:?}: {wrong:#}\nverbund status says:\n{}{}", said.out, said.err);
+            bail!("I18: not healed after {HEALED_WITHIN:?}: {wrong}\nverbund status says:\n{}{}", said.out, said.err);
         }
-        std::thread::sleep(PAUSE);
+
+        let Err(wrong) = healed else {
+            faults.forget();
+            return Ok(took);
+        };
+        status_shows_outages(world, &mut down_since).with_context(|| format!("{wrong:#}"))?;
+        std::thread::sleep(LOOK_INTERVAL);
     }
 }
 
+/// Fails if `verbund status` is not red although an exclusive workload has been down for long.
+fn status_shows_outages(world: &World, down_since: &mut BTreeMap<String, Instant>) -> Result<()> {
+    let down = exclusive_workloads_down(world)?;
+    down_since.retain(|name, _| down.contains(name));
+
+    for name in down {
+        let since = down_since.entry(name.clone()).or_insert_with(Instant::now);
+        if since.elapsed() > UNNOTICED {
+            *since = Instant::now();
+            let said = world.desk.say(OWNER, world.any_node()?, "status")?;
+            let is_hidden = said.code != RED && exclusive_workloads_down(world)?.contains(&name);
+            ensure!(!is_hidden, "I18: {name} is down, and status is not red:\n{}{}", said.out, said.err);
+        }
+    }
+    Ok(())
+}
+
 /// Fails with the first thing that has not healed. The cheap checks come first.
-fn look(world: &mut World, written: u64) -> Result<()> {
+fn look(world: &mut World, before: &Progress) -> Result<()> {
+    let now = world.load.as_ref().context("no client runs")?.progress();
+    for name in world.nodes().map(Machine::name) {
+        ensure!(now.rounds.get(name) > before.rounds.get(name), "{name} has not answered a write and a read");
+    }
+    ensure!(now.watched > before.watched, "the watcher has got no change");
+
     nodes(world)?;
-
-    let (acknowledged, watched) = world.load.as_ref().context("no client runs")?.progress();
-    ensure!(acknowledged > written, "no write was acknowledged");
-    ensure!(watched > written, "the watcher has got no change");
-
     world.revive_provider()?;
     workloads(world)?;
     orders(world)?;
@@ -91,7 +108,7 @@ fn leases(world: &World, first: &mut Option<Vec<(String, Instant)>>) -> Result<(
     let ends = lease_ends(world)?;
 
     for ((name, before), (_, now)) in first.get_or_insert_with(|| ends.clone()).iter().zip(&ends) {
-        ensure!(*now > *before + PAUSE, "the agent of {name} has not renewed its lease");
+        ensure!(*now > *before + RENEWED, "the agent of {name} has not renewed its lease");
     }
     Ok(())
 }
@@ -110,7 +127,7 @@ fn nodes(world: &World) -> Result<()> {
         let quorum = status.quorum;
         ensure!(quorum.held && quorum.voters == voters && quorum.reachable == voters, "{name} reports {quorum:?}");
 
-        let warnings = status.warnings.iter().filter(|warning| !TRUE_WARNINGS.contains(&warning.name.as_str()));
+        let warnings = status.warnings.iter().filter(|warning| !EXPECTED_WARNINGS.contains(&warning.name.as_str()));
         if let Some(notice) = status.alarms.iter().chain(warnings).next() {
             bail!("{name} reports {}: {}", notice.name, notice.message.en);
         }
@@ -171,7 +188,8 @@ fn orders(world: &World) -> Result<()> {
     Ok(())
 }
 
-fn exclusive_workload_down(world: &World) -> Result<Option<String>> {
+fn exclusive_workloads_down(world: &World) -> Result<Vec<String>> {
     let serving = Serving::read(world.sites.values().map(|site| &site.agent))?;
-    Ok(world.workloads.keys().find(|name| name.starts_with("exclusive") && serving.now(name).is_empty()).cloned())
+    let is_down = |name: &&String| name.starts_with("exclusive") && serving.now(name).is_empty();
+    Ok(world.workloads.keys().filter(is_down).cloned().collect())
 }

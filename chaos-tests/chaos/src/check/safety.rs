@@ -74,6 +74,7 @@ fn copy(span: &Span, pauses: &[Outage]) -> Result<Copy> {
 
     let ended_it = |pause: &&Outage| {
         format!("s{}-1", pause.site) == span.cluster
+            && from <= pause.from
             && (pause.from..=pause.until.saturating_add(NOTICE)).contains(&until)
     };
     let until = pauses.iter().find(ended_it).map_or(until, |pause| pause.from);
@@ -82,7 +83,12 @@ fn copy(span: &Span, pauses: &[Outage]) -> Result<Copy> {
 
 fn one_at_a_time(copies: &[Copy]) -> Result<()> {
     for (position, later) in copies.iter().enumerate() {
-        for earlier in copies[..position].iter().filter(|earlier| earlier.cluster != later.cluster) {
+        for earlier in &copies[..position] {
+            if earlier.cluster == later.cluster {
+                ensure!(earlier.epoch <= later.epoch, "I6: an older epoch came back: {earlier:?}, then {later:?}");
+                continue;
+            }
+
             let overlap = earlier.until.min(later.until).saturating_sub(later.from);
             ensure!(overlap == 0, "I5: two copies for {overlap} ms: {earlier:?} and {later:?}");
             ensure!(earlier.epoch < later.epoch, "I6: the epoch did not rise: {earlier:?}, then {later:?}");
@@ -164,6 +170,7 @@ mod tests {
 
         assert_eq!(error(at("b", 2, 10, 20)), None);
         assert!(error(at("b", 2, 7, 20)).unwrap().contains("two copies for 3 ms"));
+        assert!(error(at("a", 0, 12, 20)).unwrap().contains("I6"));
         assert!(error(at("b", 1, 12, 20)).unwrap().contains("I6"));
     }
 

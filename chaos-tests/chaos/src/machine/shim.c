@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -32,9 +33,15 @@ __attribute__((constructor)) static void attach(void) {
   control = shared;
 }
 
+static int is_raft_log(int fd) {
+  char link[32], path[512] = {0};
+  snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+  return readlink(link, path, sizeof path - 1) > 0 && strstr(path, "/log-");
+}
+
 static int sync_file(long call, int fd) {
   /* Only one call fails, as in Linux, where the next one succeeds although the data is lost. */
-  if (__atomic_exchange_n(&control->fail, 0, __ATOMIC_SEQ_CST)) {
+  if (control->fail && is_raft_log(fd) && __atomic_exchange_n(&control->fail, 0, __ATOMIC_SEQ_CST)) {
     control->failed++;
     errno = EIO;
     return -1;
