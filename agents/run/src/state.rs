@@ -272,8 +272,10 @@ impl Shared {
         let inner = self.inner();
         let copy = inner.desired.as_ref().and_then(|desired| desired.workloads.get(workload).cloned());
         let copy = copy.map(|copy| match copy.role {
-            DesiredRole::Gone { deleted: false } if inner.cleared.contains(workload) => {
-                Arc::new(DesiredCopy { role: DesiredRole::Gone { deleted: true }, ..DesiredCopy::clone(&copy) })
+            // Without an epoch, this also deletes data of epochs that a recovery has lost.
+            DesiredRole::Gone { .. } if inner.cleared.contains(workload) => {
+                let role = DesiredRole::Gone { deleted: true };
+                Arc::new(DesiredCopy { role, epoch: 0, ..DesiredCopy::clone(&copy) })
             }
             _ => copy,
         });

@@ -27,13 +27,14 @@ pub async fn survives_a_move(site: &Site, agent: &Agent) -> Result<()> {
     let left = claims(site).await?;
     ensure!(CLAIMS.iter().all(|claim| left.contains(claim)), "volumes were deleted with the copy that moved: {left}");
 
-    agent.ready(&DesiredCopy { epoch: 2, ..wanted.clone() }).await?;
+    let back = DesiredCopy { epoch: 2, ..wanted };
+    agent.ready(&back).await?;
     let left = claims(site).await?;
     ensure!(CLAIMS.iter().all(|claim| left.contains(claim)), "the returned copy has lost its volumes: {left}");
 
     // Control: without the objects that own them, the claims are deleted.
     site.kubectl(&["-n", NAME, "delete", "statefulset/db", "sammlung/eins", "--wait"]).await?;
-    agent.remove(&wanted).await?;
+    agent.remove(&back).await?;
     Ok(())
 }
 
