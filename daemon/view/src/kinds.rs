@@ -135,9 +135,13 @@ fn copies(placement: &Resource) -> String {
     }))
 }
 
-/// Returns whether the log has recorded a directive. Only one that it lacks has the field.
-fn in_force(directive: &Resource) -> String {
-    verbund_operations::directive::state(directive.status["recorded"] != false)
+/// Returns what a directive orders, with a remark if the log has not recorded it. Only such a directive has the field.
+fn directive_order(directive: &Resource) -> String {
+    let ordered = order(&directive.spec["order"]);
+    match directive.status["recorded"].as_bool() {
+        Some(false) => format!("{ordered} ({})", verbund_operations::directive::state(false)),
+        _ => ordered,
+    }
 }
 
 /// Returns where a workload runs, and its status there if that was read, too.
@@ -472,11 +476,7 @@ fn columns(kind: Kind) -> &'static [Column] {
         ],
         Kind::SealingKey => &[column!("column-key": "/spec/key")],
         Kind::SealedSignature => &[column!("column-proposal": "/spec/draft"), column!("column-signer": "/spec/signer")],
-        Kind::Directive => &[
-            column!("column-number": "/spec/number"),
-            column!("column-order": "/spec/order", order),
-            column!("column-state", in_force),
-        ],
+        Kind::Directive => &[column!("column-number": "/spec/number"), column!("column-order", directive_order)],
         Kind::Timings => {
             &[column!("column-lease": "/spec/timings/lease"), column!("column-margin": "/spec/timings/margin")]
         }

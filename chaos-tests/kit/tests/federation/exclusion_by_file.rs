@@ -285,5 +285,5 @@ async fn exclusion_without_quorum_is_recorded_later() {
     until_async("the log recording the directive automatically", TIMEOUT, recorded).await.unwrap();
     federation.reads(3, &theirs).await.unwrap_err();
     let listed = federation.cli.run(&["--context", "s4", "--stale", "get", "directives"]).unwrap();
-    assert!(listed.matches("in force").count() == 1 && !listed.contains("not recorded"), "{listed}");
+    assert!(listed.matches("s3").count() == 1 && !listed.contains("not recorded"), "{listed}");
 }

@@ -92,8 +92,6 @@ fn check(timings: &Timings) -> Result<(), Failure> {
 fn screen(timings: &Timings, in_force: Option<&TimingsInForce>) -> String {
     let ms = |value: u32| format!("{value} ms");
     let mut table = Table::plain();
-    let profile = timings.profile().map_or_else(|| t!("timings-own"), |profile| profile.to_string());
-    table.row(vec![t!("timings-profile"), profile]);
     table.row(vec![t!("timings-lease"), ms(timings.lease)]);
     let least = timings.least_margin().unwrap_or(u64::MAX);
     table.row(vec![t!("timings-margin-row"), t!("timings-margin-value", margin = timings.margin, least = least)]);
@@ -109,8 +107,10 @@ fn screen(timings: &Timings, in_force: Option<&TimingsInForce>) -> String {
     let sum = u64::from(timings.lease) + u64::from(timings.margin) + ACTIVATION;
     let seconds = |ms: u64| format!("{}.{}", ms / 1_000, ms % 1_000 / 100);
     let text = table.render();
+    let profile = timings.profile().map_or_else(|| t!("timings-own"), |profile| profile.to_string());
     format!(
-        "{text}\n{}\n",
+        "{text}\n{}: {profile}\n{}\n",
+        t!("timings-profile"),
         t!(
             "timings-sum",
             lease = seconds(timings.lease.into()),
