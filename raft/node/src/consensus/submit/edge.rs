@@ -48,7 +48,6 @@ impl Edge {
         let malformed = |reason: String| Refusal::Malformed { reason: Phrase::Text(reason) };
         let envelope = Envelope::from_bytes(bytes).map_err(|e| malformed(e.to_string()))?;
         let statement = Statement::from_payload(&envelope.payload).map_err(|e| malformed(e.to_string()))?;
-        State::check_statement_form(&envelope, &statement)?;
         let federation = &state.federation().value;
         if statement.federation != federation.id {
             return Err(Refusal::WrongFederation { found: statement.federation });
@@ -69,6 +68,7 @@ impl Edge {
         if !is_fixed || !self.local.verifier.verify_envelope(&registered.key, &envelope) {
             return Err(Refusal::BadSignature { key });
         }
+        State::check_statement_form(&envelope, &statement)?;
         // Replicas would only report the envelope as malformed. Here the author gets a helpful reason.
         if let Some(format) = state.lacks_format(&statement.command) {
             return Err(Refusal::NotEnabled { what: phrase::commands_of_format(format) });
