@@ -1,4 +1,4 @@
-//! The clients of one federation generation: a writer at each node, which also reads, and a watcher that changes its node
+//! The clients of one federation generation: a writer and a reader at each node, and a watcher that changes its node
 //! after every failure.
 
 use std::collections::BTreeMap;
@@ -15,7 +15,7 @@ use verbund_kit::api::{ApiEndpoint, Connection, EnvelopeStream, Watch, Watched, 
 use verbund_kit::{Author, Session, until_async};
 use verbund_model::{Accepted, Command, Document, Hash, Outcome};
 
-/// Pauses between two writes of a writer, and after a failure.
+/// Pauses between two requests of a client, and after a failure.
 const PACE: Duration = Duration::from_millis(400);
 const RETRY: Duration = Duration::from_millis(500);
 /// Time limit of a request.
@@ -30,16 +30,16 @@ pub struct History {
     pub watched: Vec<u64>,
     /// Reads that returned less than was acknowledged before they began.
     pub stale_reads: Vec<String>,
-    /// For each writer, how often a write and the read after it have succeeded.
-    rounds: BTreeMap<String, u64>,
+    /// The numbers of successful writes and reads at each node.
+    answers: BTreeMap<String, (u64, u64)>,
     /// The highest acknowledged index of each entry.
     newest: BTreeMap<String, u64>,
 }
 
 /// How much the clients have done so far.
 pub struct Progress {
-    /// Successful rounds of a write and a read, by the name of the node.
-    pub rounds: BTreeMap<String, u64>,
+    /// The numbers of successful writes and reads, by the name of the node.
+    pub answers: BTreeMap<String, (u64, u64)>,
     /// The number of changes that the watcher has got.
     pub watched: usize,
 }
@@ -85,23 +85,27 @@ impl Load {
         Ok(Self { shared, tasks })
     }
 
-    /// Starts a writer at a node. Must be called within the runtime.
+    /// Starts a writer and a reader at a node. Must be called within the runtime. They are separate, so that a node which is cut
+    /// off gets both kinds of requests.
     pub fn write_at(&mut self, name: &str, endpoint: ApiEndpoint) {
         lock(&self.shared.endpoints).push(endpoint.clone());
 
-        let (shared, name) = (Arc::clone(&self.shared), name.to_owned());
-        self.tasks.spawn(async move {
-            loop {
-                // Faults make requests fail. A write without an answer may or may not be in the log.
-                let _ = shared.write(&name, &endpoint).await;
-                sleep(RETRY).await;
-            }
-        });
+        for writes in [true, false] {
+            let (shared, name, endpoint) = (Arc::clone(&self.shared), name.to_owned(), endpoint.clone());
+            self.tasks.spawn(async move {
+                loop {
+                    // Faults make requests fail. A write without an answer may or may not be in the log.
+                    let _ =
+                        if writes { shared.write(&name, &endpoint).await } else { shared.read(&name, &endpoint).await };
+                    sleep(RETRY).await;
+                }
+            });
+        }
     }
 
     pub fn progress(&self) -> Progress {
         let history = lock(&self.shared.history);
-        Progress { rounds: history.rounds.clone(), watched: history.watched.len() }
+        Progress { answers: history.answers.clone(), watched: history.watched.len() }
     }
 
     pub async fn stop(mut self) -> History {
@@ -115,7 +119,7 @@ impl Shared {
         self.author.sign(&Statement { generation: self.generation, ..self.author.statement(at, None, command) })
     }
 
-    /// Writes and reads until a request fails.
+    /// Writes until a request fails.
     async fn write(&self, name: &str, endpoint: &ApiEndpoint) -> Result<()> {
         let mut connection = connect(endpoint, &self.author).await?;
         let stream = timeout(TRY, EnvelopeStream::open(&mut connection)).await??;
@@ -135,34 +139,35 @@ impl Shared {
                 let mut history = lock(&self.history);
                 history.acknowledged.push((envelope.payload_hash(), version));
                 history.newest.insert(name.to_owned(), version);
+                history.answers.entry(name.to_owned()).or_default().0 += 1;
             }
-
             sleep(PACE).await;
-            timeout(TRY, self.read(&mut connection, name)).await??;
-            *lock(&self.history).rounds.entry(name.to_owned()).or_default() += 1;
         }
     }
 
-    /// Reads the entry that was written last, at any node. The answer must contain that write (I1).
-    async fn read(&self, connection: &mut Connection, reader: &str) -> Result<()> {
-        let last = lock(&self.history)
-            .newest
-            .iter()
-            .max_by_key(|(_, version)| **version)
-            .map(|(name, version)| (name.clone(), *version));
-        let Some((name, acknowledged)) = last else { return Ok(()) };
+    /// Reads the entry that was written last, at any node, until a request fails. Each answer must contain that write (I1).
+    async fn read(&self, reader: &str, endpoint: &ApiEndpoint) -> Result<()> {
+        let mut connection = connect(endpoint, &self.author).await?;
 
-        let answer = connection.get(&format!("/v1/catalogue/{name}")).await?;
-        let found = match answer.status.as_u16() {
-            404 => 0,
-            _ => answer.json::<Value>()?["metadata"]["resourceVersion"].as_u64().context("no version")?,
-        };
-        if found < acknowledged {
-            lock(&self.history)
-                .stale_reads
-                .push(format!("{reader} read {name} at {found}, after {acknowledged} was acknowledged"));
+        loop {
+            sleep(PACE).await;
+            let newest = lock(&self.history).newest.clone();
+            let Some((name, acknowledged)) = newest.into_iter().max_by_key(|(_, version)| *version) else { continue };
+
+            let answer = timeout(TRY, connection.get(&format!("/v1/catalogue/{name}"))).await??;
+            let found = match answer.status.as_u16() {
+                404 => 0,
+                _ => answer.json::<Value>()?["metadata"]["resourceVersion"].as_u64().context("no version")?,
+            };
+
+            let mut history = lock(&self.history);
+            history.answers.entry(reader.to_owned()).or_default().1 += 1;
+            if found < acknowledged {
+                history
+                    .stale_reads
+                    .push(format!("{reader} read {name} at {found}, after {acknowledged} was acknowledged"));
+            }
         }
-        Ok(())
     }
 
     async fn watch(self: Arc<Self>, mut position: u64) {

@@ -77,7 +77,8 @@ fn status_shows_outages(world: &World, down_since: &mut BTreeMap<String, Instant
 fn look(world: &mut World, before: &Progress) -> Result<()> {
     let now = world.load.as_ref().context("no client runs")?.progress();
     for name in world.nodes().map(Machine::name) {
-        ensure!(now.rounds.get(name) > before.rounds.get(name), "{name} has not answered a write and a read");
+        let [earlier, later] = [before, &now].map(|progress| progress.answers.get(name).copied().unwrap_or_default());
+        ensure!(later.0 > earlier.0 && later.1 > earlier.1, "{name} has not answered a write and a read");
     }
     ensure!(now.watched > before.watched, "the watcher has got no change");
 
