@@ -56,8 +56,12 @@ pub struct Scene {
 
 impl Scene {
     pub fn new(wanted: WorkloadSpec) -> Self {
+        Self::at_format(verbund_machine::FORMAT, wanted)
+    }
+
+    fn at_format(format: u32, wanted: WorkloadSpec) -> Self {
         let mut country = Country::new();
-        country.f.switch_all_on();
+        country.f.switch_on(format);
         let primary = start(&mut country, "w", wanted);
         let mut scene = Self { country, primary, standby: String::new() };
         scene.standby = scene.log().standby.unwrap().to_string();
@@ -428,7 +432,8 @@ fn format_5_treats_new_fields_like_unknown_ones() {
 
 #[test]
 fn stored_bytes_are_unchanged() {
-    let mut scene = Scene::current();
+    let mut scene = Scene::at_format(6, with_data());
+    scene.observe(&[Streaming, Joining, Current]);
     crate::names::name_one(&mut scene.country);
     scene.act(apply(
         "w",
