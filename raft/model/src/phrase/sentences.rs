@@ -487,7 +487,7 @@ sentences! {
 
     // Absences of nodes.
     away_while_lost(site) "site {site} is lost already; an absence can be announced when it has returned";
-    away_too_long(site, latest) "the absence must end by {latest}, because site {site} may be away for 30 minutes at most";
+    away_too_long(site, latest) "site {site} may be away for 30 minutes at most, so the absence must end by {latest}";
     away_too_soon(site, next) "site {site} was away a moment ago; its next absence can be announced from {next} on";
     away_ends_quorum(node) "without node {node}, too few voters are left for a quorum; wait until the others are back, or add --accept quorum-loss";
 
