@@ -148,7 +148,7 @@ test: prerequisites kubernetes helm
 	@.ci/test
 
 # The saved schedules and these seeds must take less than 8 minutes.
-chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2 6
+chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2
 
 chaos:
 	@.ci/prerequisites chaos

@@ -172,10 +172,10 @@ mod tests {
             "availability": "100", "meter": null,
         });
         let whole: MonthlyStatement = serde_json::from_value(statement).unwrap();
-        assert!(!sums(&whole).render().contains("measured"));
+        assert!(!sums(&whole).render().to_lowercase().contains("measured"));
 
         let partly = MonthlyStatement { unmeasured_millis: 5 * 86_400_000, ..whole.clone() };
         assert_eq!(availability(&partly), format!("{}, 5 d not measured", availability(&whole)));
-        assert!(sums(&partly).render().contains("Not measured (no quorum)"));
+        assert!(sums(&partly).render().to_lowercase().contains("not measured (no quorum)"));
     }
 }
