@@ -147,7 +147,7 @@ test-packages: prerequisites kubernetes helm
 test: prerequisites kubernetes helm
 	@.ci/test
 
-# The saved schedules and these seeds must take less than 8 minutes.
+# The saved schedules and the fixed seed must take less than 8 minutes.
 chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2
 
 chaos:

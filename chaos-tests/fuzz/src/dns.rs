@@ -39,7 +39,7 @@ impl Directory for Zone {
     }
 }
 
-/// Each response is valid, belongs to its query, and has no more bytes than its transport allows.
+/// Each response is valid, belongs to its query, and fits the size that its transport allows.
 pub fn target() -> Target {
     let zone = Zone(DnsZone {
         name: name("dvc.example"),
