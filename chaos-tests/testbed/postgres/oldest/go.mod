@@ -109,21 +109,21 @@ require (
 	gopkg.in/natefinch/lumberjack.v2 v2.2.1 // indirect
 	gopkg.in/yaml.v2 v2.4.0 // indirect
 	gopkg.in/yaml.v3 v3.0.1 // indirect
-	k8s.io/api v0.30.14 // indirect
+	k8s.io/api v0.30.3 // indirect
 	k8s.io/apiextensions-apiserver v0.0.0 // indirect
-	k8s.io/apimachinery v0.30.14 // indirect
-	k8s.io/apiserver v0.30.14 // indirect
-	k8s.io/client-go v0.30.14 // indirect
-	k8s.io/cloud-provider v0.30.14 // indirect
-	k8s.io/component-base v0.30.14 // indirect
-	k8s.io/component-helpers v0.30.14 // indirect
-	k8s.io/controller-manager v0.30.14 // indirect
+	k8s.io/apimachinery v0.30.3 // indirect
+	k8s.io/apiserver v0.30.3 // indirect
+	k8s.io/client-go v0.30.3 // indirect
+	k8s.io/cloud-provider v0.30.3 // indirect
+	k8s.io/component-base v0.30.3 // indirect
+	k8s.io/component-helpers v0.30.3 // indirect
+	k8s.io/controller-manager v0.30.3 // indirect
 	k8s.io/klog/v2 v2.120.1 // indirect
-	k8s.io/kms v0.30.14 // indirect
+	k8s.io/kms v0.30.3 // indirect
 	k8s.io/kube-openapi v0.0.0-20240228011516-70dd3763d340 // indirect
 	k8s.io/kube-proxy v0.0.0 // indirect
-	k8s.io/kubelet v0.30.14 // indirect
-	k8s.io/kubernetes v1.30.14 // indirect
+	k8s.io/kubelet v0.30.3 // indirect
+	k8s.io/kubernetes v1.30.3 // indirect
 	k8s.io/mount-utils v0.0.0 // indirect
 	k8s.io/utils v0.0.0-20230726121419-3b25d923346b // indirect
 	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.29.0 // indirect
@@ -134,34 +134,34 @@ require (
 )
 
 replace (
-	k8s.io/api => k8s.io/api v0.30.14
-	k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.30.14
-	k8s.io/apimachinery => k8s.io/apimachinery v0.30.14
-	k8s.io/apiserver => k8s.io/apiserver v0.30.14
-	k8s.io/cli-runtime => k8s.io/cli-runtime v0.30.14
-	k8s.io/client-go => k8s.io/client-go v0.30.14
-	k8s.io/cloud-provider => k8s.io/cloud-provider v0.30.14
-	k8s.io/cluster-bootstrap => k8s.io/cluster-bootstrap v0.30.14
-	k8s.io/code-generator => k8s.io/code-generator v0.30.14
-	k8s.io/component-base => k8s.io/component-base v0.30.14
-	k8s.io/component-helpers => k8s.io/component-helpers v0.30.14
-	k8s.io/controller-manager => k8s.io/controller-manager v0.30.14
-	k8s.io/cri-api => k8s.io/cri-api v0.30.14
-	k8s.io/csi-translation-lib => k8s.io/csi-translation-lib v0.30.14
-	k8s.io/dynamic-resource-allocation => k8s.io/dynamic-resource-allocation v0.30.14
-	k8s.io/endpointslice => k8s.io/endpointslice v0.30.14
-	k8s.io/kms => k8s.io/kms v0.30.14
-	k8s.io/kube-aggregator => k8s.io/kube-aggregator v0.30.14
-	k8s.io/kube-controller-manager => k8s.io/kube-controller-manager v0.30.14
-	k8s.io/kube-proxy => k8s.io/kube-proxy v0.30.14
-	k8s.io/kube-scheduler => k8s.io/kube-scheduler v0.30.14
-	k8s.io/kubectl => k8s.io/kubectl v0.30.14
-	k8s.io/kubelet => k8s.io/kubelet v0.30.14
-	k8s.io/legacy-cloud-providers => k8s.io/legacy-cloud-providers v0.30.14
-	k8s.io/metrics => k8s.io/metrics v0.30.14
-	k8s.io/mount-utils => k8s.io/mount-utils v0.30.14
-	k8s.io/pod-security-admission => k8s.io/pod-security-admission v0.30.14
-	k8s.io/sample-apiserver => k8s.io/sample-apiserver v0.30.14
-	k8s.io/sample-cli-plugin => k8s.io/sample-cli-plugin v0.30.14
-	k8s.io/sample-controller => k8s.io/sample-controller v0.30.14
+	k8s.io/api => k8s.io/api v0.30.3
+	k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.30.3
+	k8s.io/apimachinery => k8s.io/apimachinery v0.30.3
+	k8s.io/apiserver => k8s.io/apiserver v0.30.3
+	k8s.io/cli-runtime => k8s.io/cli-runtime v0.30.3
+	k8s.io/client-go => k8s.io/client-go v0.30.3
+	k8s.io/cloud-provider => k8s.io/cloud-provider v0.30.3
+	k8s.io/cluster-bootstrap => k8s.io/cluster-bootstrap v0.30.3
+	k8s.io/code-generator => k8s.io/code-generator v0.30.3
+	k8s.io/component-base => k8s.io/component-base v0.30.3
+	k8s.io/component-helpers => k8s.io/component-helpers v0.30.3
+	k8s.io/controller-manager => k8s.io/controller-manager v0.30.3
+	k8s.io/cri-api => k8s.io/cri-api v0.30.3
+	k8s.io/csi-translation-lib => k8s.io/csi-translation-lib v0.30.3
+	k8s.io/dynamic-resource-allocation => k8s.io/dynamic-resource-allocation v0.30.3
+	k8s.io/endpointslice => k8s.io/endpointslice v0.30.3
+	k8s.io/kms => k8s.io/kms v0.30.3
+	k8s.io/kube-aggregator => k8s.io/kube-aggregator v0.30.3
+	k8s.io/kube-controller-manager => k8s.io/kube-controller-manager v0.30.3
+	k8s.io/kube-proxy => k8s.io/kube-proxy v0.30.3
+	k8s.io/kube-scheduler => k8s.io/kube-scheduler v0.30.3
+	k8s.io/kubectl => k8s.io/kubectl v0.30.3
+	k8s.io/kubelet => k8s.io/kubelet v0.30.3
+	k8s.io/legacy-cloud-providers => k8s.io/legacy-cloud-providers v0.30.3
+	k8s.io/metrics => k8s.io/metrics v0.30.3
+	k8s.io/mount-utils => k8s.io/mount-utils v0.30.3
+	k8s.io/pod-security-admission => k8s.io/pod-security-admission v0.30.3
+	k8s.io/sample-apiserver => k8s.io/sample-apiserver v0.30.3
+	k8s.io/sample-cli-plugin => k8s.io/sample-cli-plugin v0.30.3
+	k8s.io/sample-controller => k8s.io/sample-controller v0.30.3
 )
