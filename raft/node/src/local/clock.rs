@@ -30,6 +30,9 @@ impl Clock for SystemClock {
 /// How far a timestamp may be ahead of the federation's time, in milliseconds.
 pub(crate) const MAX_AHEAD: Millis = 30_000;
 
+/// How far two clocks may differ and still agree, in milliseconds.
+const TOLERANCE: Millis = MAX_AHEAD / 2;
+
 /// How long a reported clock counts, in milliseconds.
 const FRESH: Tick = 10_000;
 
@@ -48,6 +51,8 @@ struct Reports {
     clocks: BTreeMap<NodeId, (Millis, Tick)>,
     /// When each node last refused an entry of this leader because of its timestamp.
     refusals: BTreeMap<NodeId, Tick>,
+    /// The federation's time when it was last asked for, and when that was.
+    last_time: Option<(Millis, Tick)>,
 }
 
 impl Reports {
@@ -57,6 +62,31 @@ impl Reports {
             let ago = now.saturating_sub(*heard);
             (*node, clock.saturating_add(ago), ago)
         })
+    }
+
+    /// Returns `own`, or the median of the voters' clocks if the two disagree.
+    fn time_of_voters(&self, own: Millis, now: Tick) -> Millis {
+        let counts =
+            |(node, clock, ago): (NodeId, Millis, Tick)| (ago <= FRESH && self.voters.contains(&node)).then_some(clock);
+        let mut clocks: Vec<Millis> = self.readings(now).filter_map(counts).chain([own]).collect();
+        clocks.sort_unstable();
+
+        let median = clocks[(clocks.len() - 1) / 2];
+        if own.abs_diff(median) > TOLERANCE { median } else { own }
+    }
+
+    /// Returns `own`, unless it has jumped ahead and no other node's clock agrees. Then the time runs on from before
+    /// the jump.
+    ///
+    /// The only voter commits alone, and the log's time never goes back: after one entry from the future, the other
+    /// nodes would append nothing until that day. Their clocks only confirm a jump, so they cannot move the time.
+    fn time_of_only_voter(&self, own: Millis, now: Tick) -> Millis {
+        let steady = self.last_time.map_or(own, |(time, at)| time.saturating_add(now.saturating_sub(at)));
+        let has_jumped = own > steady.saturating_add(TOLERANCE);
+        let is_confirmed =
+            || self.clocks.is_empty() || self.readings(now).any(|(_, clock, _)| own.abs_diff(clock) <= TOLERANCE);
+
+        if has_jumped && !is_confirmed() { steady } else { own }
     }
 }
 
@@ -97,19 +127,17 @@ impl PeerClocks {
     }
 
     /// Returns the federation's time. That is `own`, unless it differs from the median of the voters' clocks by more
-    /// than half of [`MAX_AHEAD`]. Then it is the median, or the earlier of the two in the middle.
+    /// than [`TOLERANCE`]. Then it is the median, or the earlier of the two in the middle.
     ///
     /// So a leader whose clock jumps still creates timestamps that followers accept, and a follower with a wrong clock
     /// still accepts entries.
     pub(crate) fn federation_time(&self, own: Millis) -> Millis {
-        let reports = self.reports();
-        let counts = |(node, clock, ago): (NodeId, Millis, Tick)| {
-            (ago <= FRESH && reports.voters.contains(&node)).then_some(clock)
-        };
-        let mut clocks: Vec<Millis> = reports.readings(boottime()).filter_map(counts).chain([own]).collect();
-        clocks.sort_unstable();
-        let median = clocks[(clocks.len() - 1) / 2];
-        if own.abs_diff(median) > MAX_AHEAD / 2 { median } else { own }
+        let (mut reports, now) = (self.reports(), boottime());
+        let is_only_voter = reports.voters.is_empty();
+
+        let time = if is_only_voter { reports.time_of_only_voter(own, now) } else { reports.time_of_voters(own, now) };
+        reports.last_time = Some((time, now));
+        time
     }
 }
 
@@ -182,6 +210,27 @@ mod tests {
     fn clocks_of_non_voters_do_not_count() {
         let clocks = PeerClocks::default();
         [2, 3].into_iter().for_each(|node| clocks.note(NodeId(node), NOW));
+        assert_eq!(clocks.federation_time(NOW + HOUR), NOW + HOUR);
+    }
+
+    #[test]
+    fn only_voter_follows_a_jump_ahead_once_another_clock_agrees() {
+        let clocks = PeerClocks::default();
+        clocks.note(NodeId(2), NOW);
+        clocks.federation_time(NOW);
+
+        assert!(is_about(clocks.federation_time(NOW + HOUR), NOW));
+        assert!(is_about(clocks.federation_time(NOW + HOUR), NOW), "the jump does not become the new normal");
+
+        clocks.note(NodeId(2), NOW + HOUR);
+        assert_eq!(clocks.federation_time(NOW + HOUR), NOW + HOUR);
+    }
+
+    #[test]
+    fn only_node_follows_every_jump() {
+        let clocks = PeerClocks::default();
+        clocks.federation_time(NOW);
+
         assert_eq!(clocks.federation_time(NOW + HOUR), NOW + HOUR);
     }
 }
