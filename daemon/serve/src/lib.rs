@@ -269,7 +269,7 @@ fn spawn_publishing(
         tasks.spawn(http::serve_admin(acceptor, router, config.limits.streams, stop.clone()));
     }
     tasks.spawn(started.lists.clone().keep_current(stop.clone()));
-    tasks.spawn(rotation::Rotation::new(started, config).run(stop.clone()));
+    tasks.spawn(rotation::Rotation::new(started, config, start::dialer(config)?).run(stop.clone()));
     let (lists, node) = (started.lists.clone(), started.node.clone());
     tasks.spawn(lists::Exchange { lists, node, dialer: start::dialer(config)? }.run(stop.clone()));
     Ok(())

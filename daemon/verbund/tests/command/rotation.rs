@@ -114,3 +114,26 @@ fn writes_continue_while_an_issuing_ca_is_replaced() {
     cli.until(&["--context", "anna", "get", "sites"], |said| said.code == Some(0));
     assert_ne!(issuer(nord), before);
 }
+
+#[test]
+fn node_that_was_off_during_a_rotation_returns() {
+    let cli = UserCli::new();
+    let [nord, sued, west] = &["nord", "sued", "west"].map(|name| Site::new(&cli, name));
+    let at_nord = found(&cli, nord);
+    let _others = [join(&cli, sued, "DE-BY"), join(&cli, west, "DE-NW")];
+    cli.until(&["--lang", "en", "--context", "sued", "status"], |said| said.out.contains("3 of 3 voters"));
+    let before = issuer(nord);
+
+    drop(at_nord);
+    let (address, key) = (format!("127.0.0.1:{}", sued.admin), format!("file:{}", cli.text("anna")));
+    let add = ["context", "add", "anna", "--replace", "--address", &address, "--key", &key];
+    cli.run(&[&add[..], &["--data-dir", &cli.text("sued/data")]].concat()).expect(0);
+    cli.until(&["--context", "anna", "get", "sites"], |said| said.code == Some(0));
+    for arguments in [&["prepare"][..], &["activate"], &["taint"], &["revoke", "--yes"]] {
+        step(&cli, arguments).expect(0);
+    }
+
+    let _again = nord.serve(&cli);
+    until("the node did not find the new CA", || ![before.as_str(), ""].contains(&issuer(nord).as_str()));
+    cli.until(&["--lang", "en", "--context", "sued", "status"], |said| said.out.contains("3 of 3 voters"));
+}

@@ -94,7 +94,7 @@ pub(super) fn active(dir: &Path) -> Result<Option<KeyId>, SiteKeysError> {
     text.trim().parse().map(|hash| Some(KeyId(hash))).map_err(|e: verbund_model::id::HashError| content(e.to_string()))
 }
 
-/// Opens every CA that has a certificate. Returns the one that issues certificates, and the others.
+/// Opens every CA that is usable. Returns the one that issues certificates, and the others.
 pub(super) fn open(
     dir: &Path,
     site: &SiteIdentity,
@@ -104,7 +104,7 @@ pub(super) fn open(
     let wanted = active(dir)?.or(all.first().map(|first| first.id));
     let (mut issues, mut others) = (None, Vec::new());
     for authority in all {
-        if authority.certificate.is_none() && Some(authority.id) != wanted {
+        if Some(authority.id) != wanted && !is_usable(dir, site, &authority)? {
             continue;
         }
         let signer = authority.key.unlock(access)?;
@@ -120,6 +120,12 @@ pub(super) fn open(
         reason: "the key of this CA is missing; restore it, or name another CA".to_owned(),
     })?;
     Ok((issues, others))
+}
+
+/// Returns true if a CA has a certificate below a known root. A node that was off learns of a new root only after its start.
+fn is_usable(dir: &Path, site: &SiteIdentity, authority: &StoredAuthority) -> Result<bool, SiteKeysError> {
+    let Some(certificate) = &authority.certificate else { return Ok(false) };
+    Ok(site.anchor != Anchor::OwnRoot || root_above(dir, certificate)?.is_some())
 }
 
 fn ready(

@@ -82,6 +82,24 @@ fn new_root_replaces_the_old_one() {
 }
 
 #[test]
+fn ca_below_a_root_that_is_not_known_yet_waits() {
+    let directory = directory();
+    init(&directory.path, Anchor::OwnRoot).unwrap();
+    let next = next_root(&directory.path);
+    let new = new_authority(&directory.path);
+    for name in ["root-new.pem", "root-new.key"] {
+        fs::remove_file(directory.path.join(name)).unwrap();
+    }
+
+    let mut keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
+    assert_eq!(keys.cas().count(), 1);
+
+    SiteKeys::learn_root(&directory.path, &agreed(&keys, &next)).unwrap();
+    keys.load_authorities(&(&passphrase()).into()).unwrap();
+    assert!(keys.activate(&new.id).unwrap());
+}
+
+#[test]
 fn new_root_is_installed_without_its_key() {
     let directory = directory();
     init(&directory.path, Anchor::OwnRoot).unwrap();
