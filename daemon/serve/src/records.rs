@@ -137,7 +137,7 @@ pub async fn export(
     let oldest = archive.segments().iter().map(|segment| segment.first).min().unwrap_or(0);
     let begin = if let Some((index, chain)) = after {
         Begin::Behind(index, chain)
-    } else if oldest > 0 {
+    } else if oldest > 0 || !archive.missing().is_empty() {
         let start = node.archive_start().clone();
         let read = tokio::task::spawn_blocking(move || start.state()).await;
         let state = read.map_err(|e| failed(e.to_string()))?.map_err(|e| failed(e.to_string()))?;
@@ -165,8 +165,12 @@ pub async fn export(
         let out = Sink { sender: sender.clone(), buffer: Vec::with_capacity(CHUNK) };
         match write(out, &archive, (&genesis, begin), (last, &heads), maker.as_ref()) {
             Ok(()) => maker.iter().for_each(Maker::note),
-            // The reader may have disconnected, and then nobody needs the error.
-            Err(error) => drop(sender.blocking_send(Err(error))),
+            Err(_) if sender.is_closed() => {}
+            Err(error) => {
+                // The reader only sees that the stream breaks.
+                tracing::warn!(%error, "cannot complete an export of the audit log");
+                drop(sender.blocking_send(Err(error)));
+            }
         }
     });
     Ok(ReceiverStream::new(receiver).boxed())

@@ -73,7 +73,8 @@ pub struct Archive {
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// All segments but the current one, by (end, first), which is the order of their records.
+    /// All segments but the current one, by (end, first), which is the order of their records. None is empty: the segment
+    /// that later fills its place would have the same key.
     segments: BTreeMap<(u64, u64), Segment>,
     /// The segment that is being written. `None` right after a segment was finished.
     current: Option<Current>,
@@ -110,13 +111,16 @@ impl Archive {
             return Ok(());
         }
         self.sync_inner(&mut inner)?;
-        if let Some(current) = inner.current.take() {
-            let segment = current.into_segment();
-            inner.segments.insert(segment.key(), segment);
-        }
-        inner.current = Some(Current::create(&self.dir, index, self.end_of(index))?);
+        let before = inner.current.replace(Current::create(&self.dir, index, self.end_of(index))?);
         inner.next = Some(index);
-        self.sync_inner(&mut inner)
+
+        let before = before.map(Current::into_segment);
+        inner.segments.extend(before.filter(|segment| !segment.is_empty()).map(|segment| (segment.key(), segment)));
+        self.sync_inner(&mut inner)?;
+
+        let Some(empty) = before.filter(Segment::is_empty) else { return Ok(()) };
+        let path = self.dir.join(empty.name());
+        fs::remove_file(&path).map_err(ArchiveError::io("removing", &path))
     }
 
     /// Adds the record of a log index. It is durable after [`Archive::sync`], or once its segment is finished.

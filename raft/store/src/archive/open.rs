@@ -19,10 +19,19 @@ pub(super) fn load(dir: &Path, options: &ArchiveOptions, fault: Option<&FaultDis
     make_dir(dir, fault).map_err(OpenError::io("creating", dir))?;
     checkpoint::make_dir(dir, fault).map_err(OpenError::io("creating", dir))?;
     let mut inner = Inner::default();
-    for (first, end, finished) in list(dir)? {
+    let files = list(dir)?;
+    let last = files.iter().map(|(first, end, finished)| (*end, *first, *finished)).max();
+    for (first, end, finished) in files {
         let segment = if finished { finished_segment(dir, first, end)? } else { unfinished(dir, first, end)? };
-        inner.segments.insert(segment.key(), segment);
+        if segment.is_empty() && last != Some((end, first, finished)) {
+            // A crash or an earlier release has left it behind.
+            let path = dir.join(segment.name());
+            fs::remove_file(&path).map_err(OpenError::io("removing", &path))?;
+        } else {
+            inner.segments.insert(segment.key(), segment);
+        }
     }
+
     let Some(last) = inner.segments.last_entry().map(|entry| *entry.get()) else { return Ok(inner) };
     inner.next = Some(last.next);
     inner.durable = last.next;

@@ -40,6 +40,10 @@ impl Segment {
         (self.end, self.first)
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.first == self.next
+    }
+
     pub(super) fn name(&self) -> String {
         name(self.first, self.end, self.sha256.is_some())
     }

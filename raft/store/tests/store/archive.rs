@@ -232,6 +232,27 @@ fn fill_accepts_only_missing_records() {
 }
 
 #[test]
+fn empty_segment_does_not_hide_filled_records() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = create_small(dir.path());
+    let empty = dir.path().join(format!("archive/{:020}-{:020}.open", 0, 0));
+    store.archive().start_at(0).unwrap();
+    let left_behind = fs::read(&empty).unwrap();
+
+    // The node receives a snapshot before its first record.
+    store.archive().start_at(13).unwrap();
+    assert_eq!(store.archive().segments()[0].first, 13);
+    assert!(!empty.exists());
+    store.archive().fill(0, &entries(0..13)).unwrap();
+    store.close().unwrap();
+
+    fs::write(&empty, left_behind).unwrap();
+    let store = open_small(dir.path());
+    assert_eq!(read(store.archive(), 0..99), (0..13).collect::<Vec<_>>());
+    assert!(!empty.exists());
+}
+
+#[test]
 fn retention_removes_whole_segments_but_never_the_last() {
     let dir = tempfile::tempdir().unwrap();
     let store = create_small(dir.path());
