@@ -125,10 +125,26 @@ impl Members {
         let mut applied = (self.signed)();
         applied.insert(self.local.id, state.applied().index);
         let progress = Progress { matched, applied, last, recent, members };
-        let Some(step) = next_step(&Wanted::of(&state), &membership, &progress) else { return };
+        let Some(step) = next_step(&Wanted::of(&state), &membership, &progress) else {
+            return self.hand_over_without_vote(&membership, &progress).await;
+        };
         let basis = state.applied().index;
         if let Err(error) = self.take(&step, basis).await {
             tracing::warn!(?step, basis, %error, "cannot change the Raft members; retrying");
+        }
+    }
+
+    /// Hands leadership over if this node has lost its vote. openraft lets a learner lead for ever, so a site that leaves
+    /// or is suspended would still order all entries.
+    async fn hand_over_without_vote(&self, membership: &Membership, progress: &Progress) {
+        if membership.voter_ids().any(|voter| voter == self.local.id.0) {
+            return;
+        }
+
+        if let Some(next) = membership.voter_ids().max_by_key(|voter| progress.matched.get(voter)) {
+            tracing::info!(next = %NodeId(next), "this node no longer votes; handing leadership over");
+            // It fails only if Raft has stopped.
+            let _ = self.raft.trigger().transfer_leader(next).await;
         }
     }
 

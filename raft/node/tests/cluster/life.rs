@@ -1,7 +1,7 @@
 //! Normal operation of a federation: writes, reads, restarts, joining and leaving, snapshots, checkpoints, full disks.
 
 use verbund_machine::State;
-use verbund_model::resource::{Action, NodeStanding};
+use verbund_model::resource::{Action, LeaveStep, NodeStanding};
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Accepted, Command, NodeId, Outcome, Refusal};
 use verbund_node::{Role, SubmitError, Timing};
@@ -396,6 +396,22 @@ async fn stopping_leader_hands_over() {
     assert_ne!(next, leader);
     assert_eq!(cluster.node(next).status().term, term + 1, "the handover must need only one election");
     cluster.must(next, cluster.entry("after")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn leader_that_loses_its_vote_hands_over() {
+    let cluster = Cluster::of(3).await;
+    let (founder, site) = (cluster.running(0).id, &cluster.sites[0]);
+    while cluster.leader().await != 0 {
+        cluster.node(cluster.leader().await).transfer_leader(founder).await;
+        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    }
+
+    let (organisation, site) = (site.organisation.clone(), Some(site.domain.site.clone()));
+    cluster.must(0, cluster.admin.envelope(Command::Leave { organisation, site, step: LeaveStep::Begin })).await;
+
+    until("a voter leads", || cluster.node(0).status().leader.is_some_and(|leader| leader != founder)).await;
+    cluster.must(0, cluster.entry("after")).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
