@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use openraft::ReadPolicy;
+use openraft::async_runtime::WatchReceiver as _;
 use tokio::sync::{mpsc, oneshot};
 use verbund_machine::State;
 use verbund_model::NodeId;
@@ -100,6 +101,10 @@ impl Asker {
         let since = Instant::now();
         let mut why = "no leader is known".to_owned();
         loop {
+            if self.raft.metrics().borrow_watched().running_state.is_err() {
+                return Err(ReadError::Stopped);
+            }
+
             let round = LEADER_TIMEOUT.saturating_sub(since.elapsed()).min(REQUEST_TIMEOUT);
             let asked = match self.raft.current_leader().await {
                 Some(leader) if leader == self.local.id.0 => self.ask_quorum(round).await,

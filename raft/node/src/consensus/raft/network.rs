@@ -16,7 +16,7 @@ use openraft::raft::{
     SnapshotResponse, StreamAppendResult, TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse,
     VoteRequest, VoteResponse,
 };
-use tonic::Status;
+use tonic::{Code, Status};
 use verbund_machine::State;
 use verbund_model::NodeId;
 
@@ -193,9 +193,18 @@ impl NetSnapshot<Types> for Client {
         let meta = super::codec::encode_meta(&snapshot.meta).into();
         let mut head = proto::SnapshotHead { vote: Some(wire::vote(&vote)), meta, offset: 0 };
         let mut client = self.peers.raft(self.target);
-        // An earlier release does not support this call, and gets the whole snapshot.
         let question = self.peers.request(self.target, head.clone(), Some(ASK));
-        head.offset = client.reached(question).await.map_or(0, |reached| reached.get_ref().offset);
+        head.offset = match client.reached(question).await {
+            Ok(reached) => reached.get_ref().offset,
+            // An earlier release does not support this call, and gets the whole snapshot.
+            Err(status) if status.code() == Code::Unimplemented => 0,
+            // To begin again would drop the part that the peer has.
+            Err(status) => {
+                sent.unanswered();
+                self.note(&status);
+                return Err(unreachable(&status).into());
+            }
+        };
         let offset = head.offset;
         sent.reached(offset);
         let parts = parts(head, snapshot);

@@ -83,6 +83,11 @@ impl Sent {
         });
     }
 
+    /// Notes that the target did not say how many bytes it has.
+    pub(crate) fn unanswered(&self) {
+        self.note(|transfer| transfer.idle += 1);
+    }
+
     /// Notes that the target has the whole snapshot.
     pub(crate) fn arrived(&self) {
         self.note(|transfer| transfer.snapshot = None);
