@@ -8,8 +8,7 @@ use std::process::{Command, Stdio};
 use anyhow::{Context as _, Result, bail};
 use serde_json::Value;
 
-/// Passphrase of all keys in the tests. It does not protect anything. A shorter one would not be faster, because Argon2id always
-/// takes the same time.
+/// Passphrase of all keys in the tests. It does not protect anything.
 pub const PASSPHRASE: &str = "correct horse battery staple 1949";
 
 /// `verbund` with the files of one user.
@@ -91,14 +90,20 @@ impl UserCli {
                 command.env(name, value);
             }
         }
-        command.env("HOME", &self.home).env("LANG", "en_US.UTF-8");
+        command.env("HOME", &self.home).env("LANG", "en_US.UTF-8").env("VERBUND_TEST_WEAK_KEY_FILES", "1");
         command.env("VERBUND_PASSPHRASE_SOURCE", format!("file:{}", self.passphrase_file().display()));
         command
     }
 
     /// Runs a command to its end. Accepts any exit code.
     pub fn say(&self, arguments: &[&str]) -> Result<Said> {
-        let output = self.command(arguments).output().with_context(|| format!("running verbund {arguments:?}"))?;
+        self.say_in(&[], arguments)
+    }
+
+    /// Like [`UserCli::say`], with `enter` before the command.
+    pub fn say_in(&self, enter: &[String], arguments: &[&str]) -> Result<Said> {
+        let output =
+            self.command_in(enter, arguments).output().with_context(|| format!("running verbund {arguments:?}"))?;
         let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
         Ok(Said { code: output.status.code().unwrap_or(-1), out: text(output.stdout), err: text(output.stderr) })
     }

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use verbund_agent::Enrolment;
 use verbund_identity::key_id;
-use verbund_keys::{KdfParameters, KeyFile, Passphrase};
+use verbund_keys::{KeyFile, Passphrase};
 use verbund_model::resource::{
     API_NETWORK, Address, ApiKind, Cluster, ClusterSpec, Confidentiality, Coordinates, KeyOwner, Network, Node,
     NodeStanding, Operator, RegisteredKey, RoleBinding, Schutzbedarf, Site, SiteFacts, Stage, UserRole, Zone,
@@ -18,6 +18,7 @@ use super::{from_resource, read_all};
 use crate::changes::bind_role;
 use crate::client::Client;
 use crate::failure::Failure;
+use crate::keys::passphrase_cost;
 use crate::next_step::quoted;
 use crate::t;
 
@@ -327,8 +328,7 @@ pub fn key(
         return Ok(KeyFile::read(&path)?.public_key().clone());
     }
     let passphrase = passphrase(&t!("client-key-at", path = path.display().to_string()))?;
-    Enrolment::make_key(directory, &passphrase, KdfParameters::default())
-        .map_err(|error| Failure::new(error.to_string()))
+    Enrolment::make_key(directory, &passphrase, passphrase_cost()).map_err(|error| Failure::new(error.to_string()))
 }
 
 /// Returns the command that changes the properties of an existing cluster. Its site and the key of its agent stay.

@@ -71,7 +71,7 @@ pub(crate) fn make_missing(
     publication: Option<Publication>,
     unlocking: &Unlocking,
 ) -> Result<InitReport, Failure> {
-    let options = InitOptions { anchor, publication, ..InitOptions::default() };
+    let options = InitOptions { anchor, publication, kdf: crate::keys::passphrase_cost(), ..InitOptions::default() };
     Ok(SiteKeys::init(keys, trust_domain, unlocking.access(), &options, OffsetDateTime::now_utc())?)
 }
 

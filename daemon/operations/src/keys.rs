@@ -17,6 +17,16 @@ use verbund_keys::{
 use crate::failure::Failure;
 use crate::{files, t};
 
+/// Returns what it costs to try one passphrase of a new key file.
+///
+/// Tests run thousands of commands, and each opens a key. So a debug build lets them lower the cost. A release never does.
+pub(crate) fn passphrase_cost() -> KdfParameters {
+    if cfg!(debug_assertions) && std::env::var_os("VERBUND_TEST_WEAK_KEY_FILES").is_some() {
+        return KdfParameters { memory_kib: 8, passes: 1, lanes: 1 };
+    }
+    KdfParameters::default()
+}
+
 /// Returns the path of the file with the public key, which can be given to others.
 #[must_use]
 pub fn public_file(key: &Path) -> PathBuf {
@@ -67,7 +77,7 @@ pub(crate) fn make(path: &Path, label: KeyLabel, passphrase: &Passphrase) -> Res
     if let Some(parent) = path.parent().filter(|parent| !parent.as_os_str().is_empty()) {
         files::make_directory(parent).map_err(|error| unwritable(parent, &error))?;
     }
-    let file = KeyFile::create(path, label, passphrase, KdfParameters::default())?;
+    let file = KeyFile::create(path, label, passphrase, passphrase_cost())?;
     let public = public_file(path);
     files::create_public(&public, format!("{}\n", file.public_key()).as_bytes())
         .map_err(|error| unwritable(&public, &error))?;

@@ -11,13 +11,14 @@ use verbund_identity::{TrustDomain, node_binding};
 use verbund_join::enrolment::{Enrolment, EnrolmentError};
 use verbund_join::protocol::Member;
 use verbund_keys::site_keys::object_label;
-use verbund_keys::{Access, KdfParameters, KeyFile, KeyLabel, Signer as _, SiteKeys, StoredKey};
+use verbund_keys::{Access, KeyFile, KeyLabel, Signer as _, SiteKeys, StoredKey};
 use verbund_model::resource::{Address, Der, Node, NodeStanding, Site};
 use verbund_model::view::Kind;
 use verbund_model::{Command, NodeId, SiteName};
 
 use crate::client::{Change, Client};
 use crate::failure::Failure;
+use crate::keys::passphrase_cost;
 use crate::local_site::{configuration, keys_directory};
 use crate::passphrases::Passphrases;
 use crate::unlocking::Unlocking;
@@ -104,7 +105,7 @@ fn make_key(
     }
     // The passphrase has opened the encrypted key of the CA before.
     let passphrase = unlocking.passphrase().ok_or_else(|| Failure::internal("node add"))?;
-    Ok(StoredKey::Sealed(KeyFile::create(path, KeyLabel::Node, passphrase, KdfParameters::default())?))
+    Ok(StoredKey::Sealed(KeyFile::create(path, KeyLabel::Node, passphrase, passphrase_cost())?))
 }
 
 /// Copies what every node of a site needs, encrypted as it is: the issuing CA for the node's own certificates, and the

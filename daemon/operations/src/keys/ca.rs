@@ -8,15 +8,14 @@ use serde::Serialize;
 use time::OffsetDateTime;
 use verbund_identity::{authority_binding, key_id};
 use verbund_join::RENEW;
-use verbund_keys::{
-    Anchor, Certificate, CertificateIssue, KdfParameters, Signer as _, SiteKeys, StoredAuthority, TokenUri,
-};
+use verbund_keys::{Anchor, Certificate, CertificateIssue, Signer as _, SiteKeys, StoredAuthority, TokenUri};
 use verbund_model::resource::{AuthorityPhase, AuthorityStep, Der, Site, Voucher};
 use verbund_model::{Command, FederationId, KeyId};
 
 use super::root::{NextAnchor, hand_over};
 use crate::client::Change;
 use crate::failure::Failure;
+use crate::keys::passphrase_cost;
 use crate::local_site::LocalSite;
 use crate::passphrases::Passphrases;
 use crate::prefix::HashPrefix;
@@ -266,7 +265,7 @@ impl Rotation {
             Some(new) => new,
             None => {
                 let now = OffsetDateTime::now_utc();
-                SiteKeys::new_authority(&directory, &access, KdfParameters::default(), VALIDITY, now)?
+                SiteKeys::new_authority(&directory, &access, passphrase_cost(), VALIDITY, now)?
             }
         };
         let Some(certificate) = &new.certificate else {

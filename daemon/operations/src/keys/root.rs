@@ -6,12 +6,13 @@ use std::time::Duration;
 
 use time::OffsetDateTime;
 use verbund_identity::{CaCertificate, key_id};
-use verbund_keys::{CertificateError, KdfParameters, SiteKeys, TokenUri};
+use verbund_keys::{CertificateError, SiteKeys, TokenUri};
 use verbund_model::resource::{Action, AuthorityStep, Der, Site, Voucher};
 use verbund_model::{Command, KeyId, SiteName};
 
 use crate::client::Change;
 use crate::failure::Failure;
+use crate::keys::passphrase_cost;
 use crate::local_site::LocalSite;
 use crate::passphrases::Passphrases;
 use crate::unlocking::Unlocking;
@@ -39,7 +40,7 @@ pub fn prepare(
     let unlocking = Unlocking::of_root(passphrases.of_site(local.config.as_ref(), tell), &keys, custody)?;
     let (present, next) = (unlocking.as_stored(), unlocking.access());
     let now = OffsetDateTime::now_utc();
-    let made = SiteKeys::next_root(&keys, &present, &next, KdfParameters::default(), valid, now)?;
+    let made = SiteKeys::next_root(&keys, &present, &next, passphrase_cost(), valid, now)?;
     let unnamed = || CertificateError::Form { reason: "it contains no trust domain".to_owned() };
     let site = made.certificate.info()?.trust_domain.ok_or_else(unnamed)?.site;
     let voucher = Voucher::Root { link: Der(made.link.into_der()) };

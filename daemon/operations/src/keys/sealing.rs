@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use verbund_keys::{KdfParameters, SiteKeys, TokenUri};
+use verbund_keys::{SiteKeys, TokenUri};
 use verbund_model::resource::{ReportedFinding, Sealed, SealedSecret, Site};
 use verbund_model::view::Kind;
 use verbund_model::{Command, PublicKey};
@@ -11,6 +11,7 @@ use verbund_model::{Command, PublicKey};
 use crate::client::{Change, Client};
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::keys::passphrase_cost;
 use crate::local_site::LocalSite;
 use crate::passphrases::Passphrases;
 use crate::unlocking::Unlocking;
@@ -27,7 +28,7 @@ pub fn prepare(
 ) -> Result<(PublicKey, Change), Failure> {
     let (source, keys) = (passphrases.of_site_beside_own(local.config.as_ref(), tell), local.keys());
     let unlocking = Unlocking::to_add(source, &keys, custody)?;
-    let key = SiteKeys::new_sealing(&keys, &unlocking.access(), KdfParameters::default())?;
+    let key = SiteKeys::new_sealing(&keys, &unlocking.access(), passphrase_cost())?;
     // The daemon opens it as soon as the log names it.
     service::hand_over(&local.data_dir)?;
     let about = t!("about-rotate-sealing", site = site.name.to_string());

@@ -281,3 +281,14 @@ fn every_command_has_a_manual_page_in_both_languages() {
     let said = cli.bare(&["--lang", "de", "man", "/dev/null/man"]).expect(1);
     assert!(said.talk.contains("/dev/null/man") && !said.talk.contains("os error"), "{}", said.talk);
 }
+
+#[test]
+fn key_file_outside_of_tests_is_costly_to_guess() {
+    let cli = UserCli::new();
+    let mut command = cli.with_passphrase(&["keys", "new", "--kind", "user", "--out", &cli.text("key")]);
+    assert!(command.env_remove("VERBUND_TEST_WEAK_KEY_FILES").output().unwrap().status.success());
+
+    let file: serde_json::Value = serde_json::from_slice(&std::fs::read(cli.path("key")).unwrap()).unwrap();
+    let wanted = serde_json::json!({ "name": "argon2id", "memoryKib": 65_536, "passes": 3, "lanes": 4 });
+    assert_eq!(file["header"]["kdf"], wanted);
+}

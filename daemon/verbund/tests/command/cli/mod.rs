@@ -101,6 +101,7 @@ impl UserCli {
     pub fn command(&self, arguments: &[&str]) -> Command {
         let mut command = Command::new(&self.program);
         command.env_clear().env("HOME", self.directory.path()).args(arguments).stdin(Stdio::null());
+        command.env("VERBUND_TEST_WEAK_KEY_FILES", "1");
         command
     }
 
