@@ -11,6 +11,8 @@ mod country;
 #[path = "../../../raft/machine/tests/rules/federation.rs"]
 #[allow(dead_code)]
 mod federation;
+#[path = "due/leader.rs"]
+mod leader;
 #[path = "due/leases.rs"]
 mod leases;
 #[path = "../../../raft/machine/tests/rules/support/mod.rs"]

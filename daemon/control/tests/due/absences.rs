@@ -3,60 +3,36 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use verbund_control::{Controller, LocalObservations, Port, Said};
+use verbund_control::{Controller, LocalObservations, Port as _};
 use verbund_lease::Standing;
-use verbund_machine::State;
 use verbund_model::resource::{FailoverAuthority, FenceLevel, Millis, Mode, NodeAbsence, SignedFinding, VoterFinding};
 use verbund_model::{Command, WrittenResource};
 
-use crate::Node;
 use crate::country::{Country, apply, spec};
+use crate::leader::{Leader, Voters};
 use crate::support::build::name;
 
 const AWAY: Millis = 600_000;
 const SILENT: Standing = Standing::Silent { since: 0 };
 
-/// A leader whose voters confirm every finding.
-struct Leader {
-    node: Node,
-    /// The status of `site-b`, and whether its agent asks for its lease.
-    sees: Mutex<(Standing, bool)>,
-}
+/// Voters that confirm every finding. They see the status of `site-b`, and whether its agent asks for its lease.
+struct Watchers(Mutex<(Standing, bool)>);
 
-impl Port for Leader {
-    fn leads(&self) -> bool {
-        true
-    }
-
-    fn state(&self) -> Arc<State> {
-        self.node.state()
-    }
-
-    fn now(&self) -> Millis {
-        self.node.now()
-    }
-
-    async fn observations(&self) -> LocalObservations {
-        let mut observations = self.node.observations().await;
-        let (standing, asks) = *self.sees.lock().unwrap();
+impl Voters for Watchers {
+    fn observe(&self, observations: &mut LocalObservations) {
+        let (standing, asks) = *self.0.lock().unwrap();
         observations.standings.insert(name("site-b"), standing);
         observations.asked.retain(|cluster, _| asks || cluster.as_str() != "c-site-b");
-        observations
     }
 
-    async fn find(&self, finding: &VoterFinding) -> Vec<SignedFinding> {
-        let country = self.node.0.lock().unwrap();
+    fn confirm(&self, finding: &VoterFinding, country: &Country) -> Vec<SignedFinding> {
         [0, 2].map(|voter| country.signed(finding, voter, country.membership())).into()
-    }
-
-    async fn say(&self, command: Command) -> Result<(), Said> {
-        self.node.say(command).await
     }
 }
 
 struct Scene {
-    leader: Arc<Leader>,
-    controller: Controller<Leader>,
+    leader: Arc<Leader<Watchers>>,
+    controller: Controller<Leader<Watchers>>,
 }
 
 impl Scene {
@@ -68,14 +44,13 @@ impl Scene {
             NodeAbsence { node: country.nodes[1].0, until: country.f.clock + AWAY, accept_quorum_loss: false };
         country.f.act(&country.chefs[1].clone(), Command::Apply { resource: WrittenResource::NodeAbsence(absence) });
 
-        let leader =
-            Arc::new(Leader { node: Node(Mutex::new(country)), sees: Mutex::new((Standing::Reachable, true)) });
+        let leader = Leader::new(country, Watchers(Mutex::new((Standing::Reachable, true))));
         Self { controller: Controller::new(Arc::clone(&leader)), leader }
     }
 
     /// Runs a round, and returns what the state then contains about `site-b`.
     async fn after(&mut self, standing: Standing, asks: bool) -> Vec<&'static str> {
-        *self.leader.sees.lock().unwrap() = (standing, asks);
+        *self.leader.voters.0.lock().unwrap() = (standing, asks);
         tokio::time::advance(Duration::from_secs(1)).await;
         self.controller.round().await;
 

@@ -1,51 +1,27 @@
 //! The leader closes or replaces a lease generation that voters refuse, while the agent keeps asking.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
-use verbund_control::{Controller, LocalObservations, Port, Said};
+use verbund_control::{Controller, LocalObservations, Port as _};
 use verbund_lease::{Expiry, ExpiryReport, Generation, MembershipId};
-use verbund_machine::State;
-use verbund_model::Command;
-use verbund_model::resource::{Millis, SignedFinding, VoterFinding};
+use verbund_model::resource::{SignedFinding, VoterFinding};
 
-use crate::Node;
 use crate::country::{Country, ended, unreachable};
+use crate::leader::{Leader, Voters};
 use crate::support::build::name;
 
-/// A leader whose voters refuse generation 1 of `c-site-b`.
-struct Leader {
-    node: Node,
-    refusals: Vec<SignedFinding>,
-}
+/// Voters that refuse generation 1 of `c-site-b`.
+struct Refusals(Vec<SignedFinding>);
 
-impl Port for Leader {
-    fn leads(&self) -> bool {
-        true
-    }
-
-    fn state(&self) -> Arc<State> {
-        self.node.state()
-    }
-
-    fn now(&self) -> Millis {
-        self.node.now()
-    }
-
-    async fn observations(&self) -> LocalObservations {
+impl Voters for Refusals {
+    fn observe(&self, observations: &mut LocalObservations) {
         let expiry = Expiry { generation: Generation(1), refused: true, wait: 0 };
         let report = ExpiryReport { age: 0, expiries: [(name("c-site-b"), expiry)].into() };
-        let reports = self.refusals.iter().map(|refusal| (refusal.node, report.clone())).collect();
-        LocalObservations { reports, ..self.node.observations().await }
+        observations.reports = self.0.iter().map(|refusal| (refusal.node, report.clone())).collect();
     }
 
-    async fn find(&self, _: &VoterFinding) -> Vec<SignedFinding> {
-        self.refusals.clone()
-    }
-
-    async fn say(&self, command: Command) -> Result<(), Said> {
-        let said = self.node.say(command).await;
-        assert_eq!(said, Ok(()), "each refusal is an entry in the log");
-        said
+    fn confirm(&self, _: &VoterFinding, _: &Country) -> Vec<SignedFinding> {
+        self.0.clone()
     }
 }
 
@@ -56,8 +32,8 @@ async fn after_a_round(country: Country, refusals: &[(usize, u64)]) -> (u64, boo
     let sign = |&(voter, behind): &(usize, u64)| {
         country.signed(&ended("c-site-b", 1), voter, MembershipId { index: in_force.index - behind, ..in_force })
     };
-    let refusals = refusals.iter().map(sign).collect();
-    let leader = Arc::new(Leader { node: Node(Mutex::new(country)), refusals });
+    let refusals = Refusals(refusals.iter().map(sign).collect());
+    let leader = Leader::new(country, refusals);
 
     Controller::new(Arc::clone(&leader)).round().await;
     let state = leader.state();
