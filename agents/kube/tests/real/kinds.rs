@@ -140,7 +140,10 @@ async fn nothing_is_left(site: &Site) -> Result<()> {
     let left = site.kubectl(&["get", &all, "--all-namespaces", "-l", "verbund.de/workload", "-o", "json"]).await?;
     let left: Value = serde_json::from_str(&left)?;
     let left = left["items"].as_array().context("a list")?;
-    let names = left.iter().map(|item| format!("{} {}", item["kind"], item["metadata"]["name"]));
-    ensure!(left.is_empty(), "left: {:?}", names.collect::<Vec<_>>());
+
+    // Kubernetes 1.30.3 sends some empty lists without `items`, and kubectl shows those as objects without a name.
+    let objects = left.iter().filter(|item| item["metadata"]["name"].is_string());
+    let names: Vec<String> = objects.map(|item| format!("{} {}", item["kind"], item["metadata"]["name"])).collect();
+    ensure!(names.is_empty(), "left: {names:?}");
     Ok(())
 }
