@@ -147,8 +147,8 @@ test-packages: prerequisites kubernetes helm
 test: prerequisites kubernetes helm
 	@.ci/test
 
-# The saved schedules and the fixed seed must take less than 8 minutes.
-chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2
+# The saved schedules and the fixed seeds must take less than 8 minutes.
+chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2 6
 
 chaos:
 	@.ci/prerequisites chaos

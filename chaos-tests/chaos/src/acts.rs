@@ -32,10 +32,7 @@ pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
         Act::Suspend(site) => as_coordinator(format!("suspend site s{site} --reason chaos --yes")),
         Act::Resume(site) => as_coordinator(format!("resume site s{site}")),
         Act::Timings(millis) => as_coordinator(format!("federation set-timings --returned-after {millis}ms --yes")),
-        Act::Drain(site) => {
-            as_operator(site, format!("cluster cordon s{site}-1"))?;
-            as_operator(1, format!("cluster drain s{site}-1 --yes"))
-        }
+        Act::Drain(site) => drain(world, site),
         Act::Uncordon(site) => as_operator(site, format!("cluster uncordon s{site}-1")),
         Act::Move(site) => move_to(world, site),
         Act::RotateCa(site) => rotate_ca(world, site),
@@ -51,6 +48,15 @@ pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
         Act::Recover(site) => recovery::recover(world, site),
         Act::Restore(site) => recovery::restore(world, site),
     }
+}
+
+fn drain(world: &World, site: SiteNumber) -> Result<()> {
+    world.desk.insist(&organisation(site), world.first_node(site)?, &format!("cluster cordon s{site}-1"))?;
+
+    // Two parallel copies and their standby need three sites. If no others are left, the standby stays.
+    let others = world.sites.values().filter(|other| other.member).count() - 1;
+    let codes: &[i32] = if others < 3 { &[0, 6] } else { &[0] };
+    world.desk.insist_on(codes, OWNER, world.first_node(1)?, &format!("cluster drain s{site}-1 --yes")).map(drop)
 }
 
 /// Begins to move an exclusive workload. The next fault hits while it moves.

@@ -23,7 +23,7 @@ pub const COORDINATOR: &str = "coordinator";
 pub const OWNER: &str = "o1";
 pub const CUSTOMER: &str = "kiel";
 
-/// How long a person repeats a command that fails.
+/// How long a person repeats a command that fails, or waits for one.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(90);
 /// The exit code of a change without an answer.
 const UNKNOWN: i32 = 7;
@@ -93,7 +93,10 @@ impl Desk {
     /// Runs a command once. Accepts any exit code.
     pub fn say(&self, person: &str, at: &Machine, line: &str) -> Result<Said> {
         let context = self.context(person, at)?;
-        self.cli.say(&["--context", &context].into_iter().chain(line.split_whitespace()).collect::<Vec<_>>())
+        let arguments: Vec<&str> = ["--context", &context].into_iter().chain(line.split_whitespace()).collect();
+
+        // A command that waits for ever is a finding. It ends with the exit code 124.
+        self.cli.say_in(&["timeout".to_owned(), RETRY_TIMEOUT.as_secs().to_string()], &arguments)
     }
 
     /// Repeats a command until it succeeds, as a person does while a leader is elected.

@@ -64,7 +64,7 @@ pub async fn connect(endpoint: &ApiEndpoint, author: &Author) -> Result<Connecti
 }
 
 impl Load {
-    /// Opens a session at `first`, and starts the watcher. Writers are added with [`Load::write_at`].
+    /// Opens a session at `first`, and starts the watcher. [`Load::add_clients`] adds the other clients.
     pub async fn start(author: Author, generation: u32, first: &ApiEndpoint) -> Result<Self> {
         let session = Session::opened(u64::from(generation) + 1, 0);
         let shared =
@@ -87,7 +87,7 @@ impl Load {
 
     /// Starts a writer and a reader at a node. Must be called within the runtime. They are separate, so that a node which is cut
     /// off gets both kinds of requests.
-    pub fn write_at(&mut self, name: &str, endpoint: ApiEndpoint) {
+    pub fn add_clients(&mut self, name: &str, endpoint: ApiEndpoint) {
         lock(&self.shared.endpoints).push(endpoint.clone());
 
         for writes in [true, false] {

@@ -82,7 +82,11 @@ fn main() -> Result<ExitCode> {
 
     let mut summary = Summary::default();
     for name in options.runs.iter().cloned().chain(new_seeds) {
-        summary.run(&runtime, &options.directory, name)?;
+        // After Ctrl-C, the earlier runs still count.
+        if let Err(error) = summary.run(&runtime, &options.directory, name) {
+            summary.print(start.elapsed());
+            return Err(error);
+        }
         if !summary.failed.is_empty() && !options.keep_going {
             break;
         }

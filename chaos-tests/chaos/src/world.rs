@@ -133,13 +133,13 @@ impl World {
         let first = self.desk.endpoint(self.any_node()?)?;
         self.load = Some(self.runtime.block_on(Load::start(self.author.clone(), generation, &first))?);
 
-        self.positions(|_| true).into_iter().try_for_each(|at| self.start_writer(at))
+        self.positions(|_| true).into_iter().try_for_each(|at| self.start_clients(at))
     }
 
-    fn start_writer(&mut self, at: usize) -> Result<()> {
+    fn start_clients(&mut self, at: usize) -> Result<()> {
         if let Some(load) = &mut self.load {
             let (machine, _inside) = (&self.machines[at], self.runtime.enter());
-            load.write_at(machine.name(), self.desk.endpoint(machine)?);
+            load.add_clients(machine.name(), self.desk.endpoint(machine)?);
         }
         Ok(())
     }

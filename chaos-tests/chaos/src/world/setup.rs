@@ -105,7 +105,7 @@ impl World {
             self.any_node()?,
             &format!("create role admin plattformbetreiber --org {organisation}"),
         )?;
-        self.start_writer(new)
+        self.start_clients(new)
     }
 
     fn add_second_node(&mut self, site: SiteNumber) -> Result<()> {
