@@ -53,7 +53,7 @@ pub fn carry_out(world: &mut World, act: Act) -> Result<()> {
 fn drain(world: &World, site: SiteNumber) -> Result<()> {
     world.desk.insist(&organisation(site), world.first_node(site)?, &format!("cluster cordon s{site}-1"))?;
 
-    // Two parallel copies and their standby need three sites. If no others are left, the standby stays.
+    // Two parallel copies and their standby need three sites. With fewer, the standby stays and the exit code is 6.
     let others = world.sites.values().filter(|other| other.member).count() - 1;
     let codes: &[i32] = if others < 3 { &[0, 6] } else { &[0] };
     world.desk.insist_on(codes, OWNER, world.first_node(1)?, &format!("cluster drain s{site}-1 --yes")).map(drop)

@@ -95,7 +95,7 @@ impl Desk {
         let context = self.context(person, at)?;
         let arguments: Vec<&str> = ["--context", &context].into_iter().chain(line.split_whitespace()).collect();
 
-        // A command that waits for ever is a finding. It ends with the exit code 124.
+        // A command that hangs is a finding. It ends with the exit code 124.
         self.cli.say_in(&["timeout".to_owned(), RETRY_TIMEOUT.as_secs().to_string()], &arguments)
     }
 

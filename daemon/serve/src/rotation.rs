@@ -181,7 +181,7 @@ impl Rotation {
         }
 
         tracing::warn!(ca = %next,
-            "another site answers, but does not talk to this node; trying another issuing CA of this site");
+            "another site is reachable, but seems to refuse this node; trying another issuing CA of this site");
         self.has_guessed = true;
         waiting(|| {
             {

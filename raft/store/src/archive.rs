@@ -73,8 +73,8 @@ pub struct Archive {
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// All segments but the current one, by (end, first), which is the order of their records. None is empty: the segment
-    /// that later fills its place would have the same key.
+    /// All segments but the current one, by (end, first), which is the order of their records. Empty files are removed,
+    /// because the segment that later fills their place would have the same key.
     segments: BTreeMap<(u64, u64), Segment>,
     /// The segment that is being written. `None` right after a segment was finished.
     current: Option<Current>,

@@ -134,7 +134,7 @@ impl Members {
         }
     }
 
-    /// Hands leadership over if this node has lost its vote. openraft lets a learner lead for ever, so a site that leaves
+    /// Hands leadership over if this node has lost its vote. openraft lets a learner keep leading, so a site that leaves
     /// or is suspended would still order all entries.
     async fn hand_over_without_vote(&self, membership: &Membership, progress: &Progress) {
         if membership.voter_ids().any(|voter| voter == self.local.id.0) {

@@ -179,7 +179,7 @@ impl Exchange {
         let is_gone = |node: &NodeId| !active.contains(node) && state.node(node).is_some();
         self.local.peer_clocks.follow(others.iter().copied().collect(), is_gone);
         self.head_tracker.forget(is_gone);
-        // A jump of the clock only shows beside an earlier reading, and an idle node takes no other.
+        // Read the time regularly, so that an idle node also notices a jump of its clock.
         self.local.federation_time();
         let ahead = self.local.clock_ahead();
         let limit = MAX_AHEAD.cast_signed();

@@ -75,7 +75,7 @@ impl Reports {
         if own.abs_diff(median) > TOLERANCE { median } else { own }
     }
 
-    /// Returns `own`, unless it has jumped ahead and no other node's clock agrees. Then the time runs on from before
+    /// Returns `own`, unless it has jumped ahead and no other node's clock agrees. Then the time continues from before
     /// the jump.
     ///
     /// The only voter commits alone, and the log's time never goes back: after one entry from the future, the other
@@ -220,7 +220,7 @@ mod tests {
         clocks.federation_time(NOW);
 
         assert!(is_about(clocks.federation_time(NOW + HOUR), NOW));
-        assert!(is_about(clocks.federation_time(NOW + HOUR), NOW), "the jump does not become the new normal");
+        assert!(is_about(clocks.federation_time(NOW + HOUR), NOW), "the next reading must ignore the jump, too");
 
         clocks.note(NodeId(2), NOW + HOUR);
         assert_eq!(clocks.federation_time(NOW + HOUR), NOW + HOUR);

@@ -5,7 +5,7 @@ use std::io::{self, Read, Seek, SeekFrom};
 use std::path::Path;
 
 use super::current::Current;
-use super::segment::{Scan, Segment, Step, parse_name};
+use super::segment::{HEAD, Scan, Segment, Step, parse_name};
 use super::{ArchiveError, ArchiveOptions, Inner, checkpoint};
 use crate::directory::{make_dir, sync_dir};
 use crate::failure::OpenError;
@@ -23,9 +23,12 @@ pub(super) fn load(dir: &Path, options: &ArchiveOptions, fault: Option<&FaultDis
     let last = files.iter().map(|(first, end, finished)| (*end, *first, *finished)).max();
     for (first, end, finished) in files {
         let segment = if finished { finished_segment(dir, first, end)? } else { unfinished(dir, first, end)? };
-        if segment.is_empty() && last != Some((end, first, finished)) {
-            // A crash or an earlier release has left it behind.
-            let path = dir.join(segment.name());
+        let path = dir.join(segment.name());
+
+        // A crash or an earlier release can leave a file with only a header. A damaged file has no readable records
+        // either, but it is longer and must stay.
+        let is_blank = segment.is_empty() && fs::metadata(&path).is_ok_and(|file| file.len() <= HEAD as u64);
+        if is_blank && last != Some((end, first, finished)) {
             fs::remove_file(&path).map_err(OpenError::io("removing", &path))?;
         } else {
             inner.segments.insert(segment.key(), segment);

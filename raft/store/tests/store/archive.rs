@@ -253,6 +253,25 @@ fn empty_segment_does_not_hide_filled_records() {
 }
 
 #[test]
+fn damaged_segment_is_not_deleted_as_empty() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = create_small(dir.path());
+    store.archive().start_at(1).unwrap();
+    fill(store.archive(), 1..4);
+    store.archive().start_at(13).unwrap();
+    store.close().unwrap();
+
+    let path = dir.path().join(format!("archive/{:020}-{:020}.open", 1, 8));
+    let mut damaged = fs::read(&path).unwrap();
+    damaged[0] ^= 1;
+    fs::write(&path, &damaged).unwrap();
+
+    let store = open_small(dir.path());
+    assert_eq!(fs::read(&path).unwrap(), damaged);
+    assert_eq!(store.archive().gaps(), [Range { start: 1, end: 13 }]);
+}
+
+#[test]
 fn retention_removes_whole_segments_but_never_the_last() {
     let dir = tempfile::tempdir().unwrap();
     let store = create_small(dir.path());
