@@ -41,6 +41,7 @@ mod records;
 mod retention;
 mod rotation;
 mod siem;
+mod signals;
 mod standing;
 mod start;
 mod status;
@@ -64,6 +65,7 @@ use verbund_tls::{Acceptor, Listener};
 
 pub use error::ServeError;
 pub use http::{PlainLimits, serve_plain};
+pub use signals::stop_signal;
 pub use status::alarm_notice;
 
 use agents::SiteAgents;
@@ -138,6 +140,7 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     let names = bind_with(&config.listen.names, "listen.names", timeout, tcp_and_udp).await?;
     let update_keys = verbund_config::read_update_keys(&config.update_key_files)?;
     let started = start::start(config).await?;
+    let signal = stop_signal();
     let (stop_sender, stop) = watch::channel(false);
     // Tasks that never end by themselves and are aborted, and tasks that end on `stop`.
     let (mut endless, mut tasks) = (JoinSet::new(), JoinSet::new());
@@ -164,7 +167,7 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     started.names.send_updates(&started.node, update_keys, &mut endless);
     tracing::info!(node = %started.enrolment.node, site = %started.enrolment.site, "verbund is ready");
     notify::notify("READY=1");
-    let ended = wait(&started, &mut endless, &mut tasks).await;
+    let ended = wait(&started, signal, &mut endless, &mut tasks).await;
     notify::notify("STOPPING=1");
     shutdown.cancel();
     // Receivers may be gone already.
@@ -374,18 +377,14 @@ async fn panicked(tasks: &mut JoinSet<()>) -> String {
 }
 
 /// Waits until the daemon must end, and returns why. Returns `None` after a signal.
-async fn wait(started: &Started, endless: &mut JoinSet<()>, tasks: &mut JoinSet<()>) -> Option<String> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let mut terminate = signal(SignalKind::terminate()).ok();
-    let terminated = async {
-        match &mut terminate {
-            Some(signal) => signal.recv().await,
-            None => std::future::pending().await,
-        }
-    };
+async fn wait(
+    started: &Started,
+    signal: impl Future<Output = ()>,
+    endless: &mut JoinSet<()>,
+    tasks: &mut JoinSet<()>,
+) -> Option<String> {
     tokio::select! {
-        _ = terminated => None,
-        _ = tokio::signal::ctrl_c() => None,
+        () = signal => None,
         why = started.node.stopped() => Some(why),
         why = panicked(endless) => Some(why),
         why = panicked(tasks) => Some(why),

@@ -17,6 +17,7 @@ use verbund_agent_simulated::{Shape, Simulated};
 use verbund_config::Log;
 use verbund_keys::{Asking, Signer};
 use verbund_operations::cluster;
+use verbund_serve::stop_signal;
 use verbund_tls::Dialer;
 
 use crate::app::App;
@@ -150,6 +151,7 @@ async fn run_agent<D: Driver>(
             }
         }
     };
+    let signal = stop_signal();
     if let Some(election) = &mut election {
         tracing::info!(%cluster, "agent on standby; another one may be active");
         stage.send_replace(Stage::StandsBy);
@@ -157,7 +159,7 @@ async fn run_agent<D: Driver>(
         tokio::select! {
             () = election.won() => {}
             () = connection.keep_fresh(rand::random()) => {}
-            () = stopped() => return Ok(Exit::Ok),
+            () = stop_signal() => return Ok(Exit::Ok),
         }
     }
     let sessions = SessionStore::in_folder(folder);
@@ -180,7 +182,7 @@ async fn run_agent<D: Driver>(
         () = connection.keep_fresh(rand::random()) => Ok(Exit::Ok),
         () = answer_questions(driver, connection.link.clone(), answering) => Ok(Exit::Ok),
         error = guards => Err(failed(error)),
-        () = stopped() => Ok(Exit::Ok),
+        () = signal => Ok(Exit::Ok),
     };
     // The standby can take over at once.
     if let Some(election) = &mut election {
@@ -224,22 +226,7 @@ async fn guards<D: Driver, U: verbund_agent::Uplink>(
 async fn stopped_within(wait: std::time::Duration) -> bool {
     tokio::select! {
         () = tokio::time::sleep(wait) => false,
-        () = stopped() => true,
-    }
-}
-
-async fn stopped() {
-    use tokio::signal::unix::{SignalKind, signal};
-    let mut terminate = signal(SignalKind::terminate()).ok();
-    let terminated = async {
-        match &mut terminate {
-            Some(signal) => drop(signal.recv().await),
-            None => std::future::pending().await,
-        }
-    };
-    tokio::select! {
-        () = terminated => {}
-        _ = tokio::signal::ctrl_c() => {}
+        () = stop_signal() => true,
     }
 }
 
