@@ -15,7 +15,7 @@ help:
 	@echo "make soak           run new seeds of make chaos for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos selects"
 	@echo "make check          run what CI runs: format, lints, dependencies, purity, tests"
 	@echo "make bench          measure the planner, and compare with etcd; prints tables and the path of a JSON list"
-	@echo "make bench-failover measure the time from the loss of a site until its workloads run and answer elsewhere"
+	@echo "make bench-failover measure the time from the loss of a site until its workloads run and answer elsewhere (root); RUNS=1 is shortest"
 	@echo "make bench-exclusion measure how fast all sites close their connections to an excluded member"
 	@echo "make bench-page     measure each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders"
 	@echo "make bench-state    measure a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts"
@@ -174,12 +174,12 @@ bench: dist
 	cargo build --locked --release --workspace --bin verbund-bench
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund .ci/bench
 
-bench-failover: release kubernetes postgres
-	cargo build --locked --release --workspace --bin verbund-bench-failover
-	$(together) --bin verbund-bench-failover-sites
-	VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench-failover \
+# Timers decide these figures, so the build of the tests is fast enough.
+bench-failover: prerequisites kubernetes postgres
+	$(together) --bin verbund --bin verbund-bench-failover --bin verbund-bench-failover-sites
+	$(CARGO_TARGET_DIR)/debug/verbund-bench-failover --runs $(or $(RUNS),5) \
 	  --out $(CARGO_TARGET_DIR)/bench/verbund-bench-failover.json
-	VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/debug/verbund-bench-failover-sites \
+	$(CARGO_TARGET_DIR)/debug/verbund-bench-failover-sites --runs $(or $(RUNS),10) \
 	  --with $(CARGO_TARGET_DIR)/bench/verbund-bench-failover.json
 
 bench-exclusion: release
