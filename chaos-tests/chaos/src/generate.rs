@@ -115,11 +115,23 @@ impl Generator {
         self.steps.push(Step::Wait(lasts));
         if matches!(faults[..], [Fault::Kill(_) | Fault::PowerOff(_) | Fault::LoseSite(_)]) && undo.is_none() {
             let returned_after = self.rng.random_range(1_500..3_000);
-            self.steps.extend([Step::Act(Act::Timings(returned_after)), Step::Wait(2_000)]);
+            if !self.voters_may_be_missing() {
+                self.steps.extend([Step::Act(Act::Timings(returned_after)), Step::Wait(2_000)]);
+            }
         }
 
         self.steps.extend([Step::Repair, Step::Wait(self.rng.random_range(0..6_000))]);
         self.steps.extend(undo.filter(|_| !needs_calm));
+    }
+
+    /// Returns true if an act has changed the voters since the federation last healed. Then one lost site can end the quorum.
+    fn voters_may_be_missing(&self) -> bool {
+        use Act::{Exclude, Leave, Recover, Replace, Restore, Resume};
+
+        let mut since = self.steps.iter().rev().take_while(|step| **step != Step::Heal);
+        since.any(|step| {
+            matches!(step, Step::Act(Leave(_) | Exclude(_) | Resume(_) | Replace(_) | Recover(_) | Restore(_)))
+        })
     }
 
     /// Returns one fault, or two that can both happen.
