@@ -126,17 +126,12 @@ impl Outlook {
             if !self.parallel.is_empty() {
                 lines.push(t!("away-parallel", workloads = listed(&self.parallel)));
             }
-            lines.push(t!("away-late", site = site));
+            lines.extend(self.spare.map(|_| t!("away-late", site = site)));
         }
         lines.push(self.spare.map_or_else(|| t!("away-no-quorum"), |spare| t!("away-spare", spare = spare)));
 
         let heading = t!("away-heading", node = node, site = site, time = age(self.for_ms));
-        lines.iter().fold(heading, |text, line| {
-            format!(
-                "{text}
-  - {line}"
-            )
-        })
+        lines.iter().fold(heading, |text, line| format!("{text}\n  - {line}"))
     }
 
     /// Returns the change that announces the absence. Its time counts from now, by the clock of the node that answers.

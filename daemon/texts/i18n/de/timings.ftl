@@ -3,6 +3,8 @@
 words-timings-profile = „{ $got }“ ist kein Profil. Zur Wahl stehen: { $all }
 timings-profile = Profil
 timings-own = keines (eigene Werte)
+timings-lease-shorter = Die Lease wird kürzer. Prüfen Sie vorher das stopBudget der Fachverfahren mit der Stufe guard: Ein Wächter, dessen Budget nicht in die Lease passt, beendet sein Programm.
+timings-lease-ends-first = Die Lease endet, bevor ein stummer Standort als ausgefallen gilt. Exklusive Fachverfahren stoppen also bei Unterbrechungen, die kein anderes Fachverfahren verschieben. Um das zu vermeiden, erhöhen Sie --lease.
 help-found_timings = Profil der Zeiten: standard (eine Pause von 6 s verschiebt nichts) oder quick (ein Standort gilt nach 2 s als ausgefallen) (Vorgabe: standard).
 help-timings-set_profile = Die Zeiten eines Profils übernehmen: standard oder quick. Andere Optionen haben Vorrang.
 upgrade-format-7 = Betreiber können ankündigen, dass ein Knoten bis zu 30 Minuten abwesend ist. Abrechnungen weisen nicht gemessene Zeit aus. Die Zeiten bleiben, wie sie sind.
@@ -11,7 +13,7 @@ kind-absences = Abwesenheiten von Knoten
 help-node-away = Die Abwesenheit eines Knotens Ihres Standorts ankündigen, damit ein Neustart nichts verschiebt
 help-node-away_node = Kennung des Knotens, etwa 0.3.
 help-node-away_for = Wie lange der Knoten höchstens abwesend ist, etwa 20m. Die Grenze ist 30m.
-help-node-away_dry-run = Nur zeigen, was stoppen würde.
+help-node-away_dry-run = Nur zeigen, was stoppen würde. Prüft weder Ihre Rolle noch, wie lange der Standort zuvor abwesend war.
 help-node-away_accept-quorum-loss = Die Abwesenheit ankündigen, obwohl damit das Quorum verloren geht.
 help-node-back = Die Abwesenheit eines Knotens beenden. Läuft er noch nicht, ziehen seine Fachverfahren um
 help-node-back_node = Kennung des Knotens, etwa 0.3.
@@ -33,7 +35,7 @@ away-spare =
         [one] Ein weiterer stimmberechtigter Knoten darf ausfallen.
        *[other] { $spare } weitere stimmberechtigte Knoten dürfen ausfallen.
     }
-away-no-quorum = Der Verbund hat kein Quorum: Nichts lässt sich ändern, und die exklusiven Fachverfahren aller Standorte stoppen.
+away-no-quorum = Der Verbund verliert sein Quorum: Dann lässt sich nichts ändern, es gibt keinen Failover, und die exklusiven Fachverfahren aller Standorte stoppen.
 away-long = ein Knoten kann höchstens { $most } abwesend sein
 away-long-remedy = Ziehen Sie vor längeren Arbeiten die Fachverfahren um: verbund cluster drain CLUSTER
 away-unknown = der Verbund hat keinen aktiven Knoten { $node }

@@ -3,6 +3,8 @@
 words-timings-profile = "{ $got }" is not a profile. Choose one of: { $all }
 timings-profile = profile
 timings-own = none (custom values)
+timings-lease-shorter = The lease becomes shorter. Check the stopBudget of workloads with the fence level guard first: a guard whose budget does not fit into the lease ends its program.
+timings-lease-ends-first = The lease ends before a silent site counts as lost. So exclusive workloads stop during interruptions that move no other workload. To avoid that, raise --lease.
 help-found_timings = Profile of timings: standard (a pause of 6 s moves nothing), or quick (a site is lost after 2 s) (default: standard).
 help-timings-set_profile = Use the durations of a profile: standard or quick. Other options override them.
 upgrade-format-7 = Operators can announce that a node is away for up to 30 minutes. Statements list time that was not measured. The timings stay as they are.
@@ -11,7 +13,7 @@ kind-absences = Absences of nodes
 help-node-away = Announce that a node of your site is away, so that a reboot moves nothing
 help-node-away_node = Id of the node, such as 0.3.
 help-node-away_for = How long the node is away at most, such as 20m. The limit is 30m.
-help-node-away_dry-run = Only show what would stop.
+help-node-away_dry-run = Only show what would stop. Does not check your role, or how long the site was away before.
 help-node-away_accept-quorum-loss = Announce the absence although the quorum is lost with it.
 help-node-back = End the absence of a node. If the node is still down, its workloads fail over
 help-node-back_node = Id of the node, such as 0.3.
@@ -33,7 +35,7 @@ away-spare =
         [one] One more voter may be lost.
        *[other] { $spare } more voters may be lost.
     }
-away-no-quorum = The federation has no quorum: nothing can be changed, and the exclusive workloads of all sites stop.
+away-no-quorum = The federation will lose its quorum: nothing can then be changed or fail over, and the exclusive workloads of all sites stop.
 away-long = a node can be away for { $most } at most
 away-long-remedy = For longer work, move the workloads first: verbund cluster drain CLUSTER
 away-unknown = the federation has no active node { $node }

@@ -44,7 +44,11 @@ pub async fn run(app: &App, command: TimingsCommand) -> Result<Exit, Failure> {
             let yes = set.confirm.yes;
             let timings = changed(current.timings, set)?;
             check(&timings)?;
+
             say(&screen(&timings, None));
+            for warning in warnings(&current.timings, &timings) {
+                say(&warning);
+            }
             app.confirm(&t!("confirm-timings"), yes)?;
             let action = Action::SetTimings { timings };
             app.change(&client, change(t!("about-timings"), Command::Propose { action })).await
@@ -87,6 +91,13 @@ fn check(timings: &Timings) -> Result<(), Failure> {
         ))),
         None => Err(Failure::usage(t!("timings-drift", drift = timings.drift))),
     }
+}
+
+/// Returns how safe timings may still stop workloads that ran well before.
+fn warnings(before: &Timings, after: &Timings) -> Vec<String> {
+    let shorter = (after.lease < before.lease).then(|| t!("timings-lease-shorter"));
+    let ends_first = (after.lease <= after.unreachable_after).then(|| t!("timings-lease-ends-first"));
+    shorter.into_iter().chain(ends_first).collect()
 }
 
 fn screen(timings: &Timings, in_force: Option<&TimingsInForce>) -> String {
@@ -135,6 +146,16 @@ mod tests {
         assert_eq!(refused.exit(), Exit::Usage);
         assert!(refused.to_string().contains(&least.to_string()), "{refused}");
         assert!(check(&Timings { drift: 1_000_000, ..timings }).is_err());
+    }
+
+    #[test]
+    fn short_lease_gets_a_warning() {
+        let (standard, quick) = (TimingsProfile::Standard.into(), TimingsProfile::Quick.into());
+        assert!(warnings(&quick, &standard).is_empty() && warnings(&quick, &quick).is_empty());
+        assert_eq!(warnings(&standard, &quick), [t!("timings-lease-shorter")]);
+
+        let patient = Timings { unreachable_after: 60_000, ..standard };
+        assert_eq!(warnings(&standard, &patient), [t!("timings-lease-ends-first")]);
     }
 
     #[test]
