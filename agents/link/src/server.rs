@@ -4,6 +4,7 @@ mod asking;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::stream::BoxStream;
 use futures::{Stream, StreamExt as _};
@@ -31,6 +32,11 @@ use crate::{MAX_HAVE, MAX_MESSAGE};
 
 pub use asking::{Asking, Questions};
 
+/// The daemon vouches for an agent while it is connected, so the connection of one that hangs must end before its lease does.
+/// Otherwise its cluster would get one lease after the other, which nobody holds.
+const PING_INTERVAL: Duration = Duration::from_secs(2);
+const PING_TIMEOUT: Duration = Duration::from_secs(5);
+
 /// Serves the agents of the site `own` on the connections of `incoming`, until `stop`. The connections come from a
 /// [`verbund_tls::Acceptor`] of the kind `Admin`. A caller without an agent's certificate of that trust domain may only request a
 /// certificate.
@@ -50,7 +56,13 @@ where
     let agents = AgentServer::new(Agents { service, own, questions })
         .max_decoding_message_size(4 * MAX_MESSAGE)
         .max_encoding_message_size(MAX_MESSAGE);
-    Server::builder().add_service(agents).serve_with_incoming_shutdown(incoming, stop).await
+
+    let server = Server::builder().http2_keepalive_interval(Some(PING_INTERVAL));
+    server
+        .http2_keepalive_timeout(Some(PING_TIMEOUT))
+        .add_service(agents)
+        .serve_with_incoming_shutdown(incoming, stop)
+        .await
 }
 
 struct Agents<D> {

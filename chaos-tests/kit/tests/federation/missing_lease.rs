@@ -1,5 +1,7 @@
 //! Status, lists, page and metrics report a cluster that has an exclusive workload, but holds no lease.
 
+use std::time::Duration;
+
 use anyhow::{Result, ensure};
 use verbund_kit::{Browser, Federation, Ui, Workload, metrics, until_async};
 use verbund_model::resource::{FailoverAuthority, FenceLevel, Mode};
@@ -57,6 +59,29 @@ async fn paused_agent_raises_the_alarm_at_every_site() {
     for site in 0..3 {
         expect_alarm(&federation, site, None).await;
     }
+}
+
+/// The kernel keeps the connection of a paused agent open.
+#[tokio::test(flavor = "multi_thread")]
+async fn paused_agent_gets_no_new_lease() {
+    let mut federation = with_exclusive_workload().await;
+    let cli = federation.cli.clone();
+    let lease = || {
+        let lease = cli.json(&["--context", "s2", "get", "leases", "s1-1"])?;
+        anyhow::Ok((lease["status"]["generation"].as_u64().unwrap(), lease["status"]["open"] == true))
+    };
+    let (generation, _) = lease().unwrap();
+
+    federation.sites[0].clusters[0].freeze().unwrap();
+    let has_ended = || async {
+        ensure!(lease()? != (generation, true), "the lease is open");
+        Ok(())
+    };
+    until_async("the end of the lease", BOUND, has_ended).await.unwrap();
+
+    // A daemon vouches for its agents once a second.
+    tokio::time::sleep(Duration::from_secs(3)).await;
+    assert_eq!(lease().unwrap(), (generation, false));
 }
 
 /// Without a quorum, nobody closes the lease, and the state says that the copy is ready.
