@@ -267,44 +267,52 @@ impl Faults {
 
     /// Provokes a moment, kills the leader when it logs that moment, and ends the provocation.
     fn ambush(&mut self, world: &mut World, moment: Moment, site: SiteNumber) -> Result<()> {
-        let signal_site =
-            |world: &World, signal| world.nodes_of(site).iter().try_for_each(|at| world.machines[*at].signal(signal));
-        let arm = |world: &World, text: &str| world.nodes().try_for_each(|machine| machine.shim.arm(text));
+        let sprung = |world: &World| world.positions(|machine| machine.shim.happened(Field::Sprung).unwrap_or(false));
+        let happened = provoke(world, moment, site).and_then(|()| {
+            happen("the moment of the ambush", || sprung(world).first().copied().context("no leader has logged it"))
+        });
 
-        match moment {
-            Moment::Refusal => {
-                arm(world, "finding=LeaseEnded")?;
-                pause_agent(world, site)?;
-            }
-            Moment::Loss => {
-                arm(world, "finding=Unreachable")?;
-                signal_site(world, Signal::STOP)?;
-            }
-            Moment::Opening => {
-                arm(world, "opening a lease")?;
-                pause_agent(world, site)?;
-                let mut connection = world.connect(world.any_node()?)?;
-                happen("the end of the lease", || {
-                    let lease = world.get(&mut connection, &format!("/v1/leases/s{site}-1"))?;
-                    ensure!(lease["status"]["open"] == false, "the lease is open");
-                    Ok(())
-                })?;
-                resume_agent(world, site)?;
-            }
-        }
-
-        let sprung = || world.positions(|machine| machine.shim.happened(Field::Sprung).unwrap_or(false));
-        happen("the moment of the ambush", || sprung().first().copied().context("no leader has logged it"))?;
+        // A void run continues until it has healed, so its ambush must end, too.
         world.nodes().try_for_each(|machine| machine.shim.set(Field::Armed, 0))?;
-        for at in sprung() {
+        for at in sprung(world) {
             self.hit.insert(at);
             world.machines[at].kill()?;
         }
 
         resume_agent(world, site)?;
-        // This fails if the leader was one of them.
-        let _ = signal_site(world, Signal::CONT);
-        Ok(())
+        for at in world.nodes_of(site) {
+            // This fails for the leader that was killed.
+            let _ = world.machines[at].signal(Signal::CONT);
+        }
+        happened.map(drop)
+    }
+}
+
+/// Makes every daemon die when it logs a moment, and causes that moment at a site.
+fn provoke(world: &mut World, moment: Moment, site: SiteNumber) -> Result<()> {
+    let arm = |world: &World, text: &str| world.nodes().try_for_each(|machine| machine.shim.arm(text));
+
+    match moment {
+        Moment::Refusal => {
+            arm(world, "finding=LeaseEnded")?;
+            pause_agent(world, site)
+        }
+        Moment::Loss => {
+            arm(world, "finding=Unreachable")?;
+            world.nodes_of(site).iter().try_for_each(|at| world.machines[*at].signal(Signal::STOP))
+        }
+        Moment::Opening => {
+            pause_agent(world, site)?;
+            let mut connection = world.connect(world.any_node()?)?;
+            happen("the end of the lease", || {
+                let lease = world.get(&mut connection, &format!("/v1/leases/s{site}-1"))?;
+                ensure!(lease["status"]["open"] == false, "the lease is open");
+                Ok(())
+            })?;
+
+            arm(world, "opening a lease")?;
+            resume_agent(world, site)
+        }
     }
 }
 
