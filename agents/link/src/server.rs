@@ -32,8 +32,8 @@ use crate::{MAX_HAVE, MAX_MESSAGE};
 
 pub use asking::{Asking, Questions};
 
-/// The daemon vouches for an agent while it is connected, so the connection of one that hangs must end before its lease does.
-/// Otherwise its cluster would get one lease after the other, which nobody holds.
+/// The daemon reports every connected agent as alive. So it must disconnect a hung agent before the lease ends. Otherwise the
+/// leader opens a new lease that the agent cannot hold.
 const PING_INTERVAL: Duration = Duration::from_secs(2);
 const PING_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -57,8 +57,8 @@ where
         .max_decoding_message_size(4 * MAX_MESSAGE)
         .max_encoding_message_size(MAX_MESSAGE);
 
-    let server = Server::builder().http2_keepalive_interval(Some(PING_INTERVAL));
-    server
+    Server::builder()
+        .http2_keepalive_interval(Some(PING_INTERVAL))
         .http2_keepalive_timeout(Some(PING_TIMEOUT))
         .add_service(agents)
         .serve_with_incoming_shutdown(incoming, stop)

@@ -272,7 +272,7 @@ impl Faults {
             happen("the moment of the ambush", || sprung(world).first().copied().context("no leader has logged it"))
         });
 
-        // A void run continues until it has healed, so its ambush must end, too.
+        // Also disarm if the moment did not come, because a void run must still heal.
         world.nodes().try_for_each(|machine| machine.shim.set(Field::Armed, 0))?;
         for at in sprung(world) {
             self.hit.insert(at);
@@ -288,7 +288,7 @@ impl Faults {
     }
 }
 
-/// Makes every daemon die when it logs a moment, and causes that moment at a site.
+/// Causes a moment at a site. The shim kills each daemon that logs this moment.
 fn provoke(world: &mut World, moment: Moment, site: SiteNumber) -> Result<()> {
     let arm = |world: &World, text: &str| world.nodes().try_for_each(|machine| machine.shim.arm(text));
 

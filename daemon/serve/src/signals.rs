@@ -20,7 +20,7 @@ static RECEIVED: LazyLock<CancellationToken> = LazyLock::new(|| {
 
 /// Catches SIGTERM and SIGINT from this call on, not only from the first poll. The future ends once one of them has arrived.
 ///
-/// Call it before the process answers anybody, because whoever sees an answer may stop the process at once.
+/// Call it before the process reports that it is ready, because a service manager may stop it right after that.
 pub fn stop_signal() -> impl Future<Output = ()> {
     RECEIVED.cancelled()
 }

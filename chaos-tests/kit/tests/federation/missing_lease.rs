@@ -79,7 +79,7 @@ async fn paused_agent_gets_no_new_lease() {
     };
     until_async("the end of the lease", BOUND, has_ended).await.unwrap();
 
-    // A daemon vouches for its agents once a second.
+    // A daemon reports its connected agents to the voters once a second.
     tokio::time::sleep(Duration::from_secs(3)).await;
     assert_eq!(lease().unwrap(), (generation, false));
 }

@@ -23,7 +23,8 @@ const PIECES: usize = 256;
 pub(super) async fn forward(mut stream: TcpStream, target: SocketAddrV4, delays: &Delays) {
     let delay = || delays.to(*target.ip());
     sleep(delay() * 2).await;
-    // Otherwise small replies would wait for acknowledgements, and the delay would be longer than it should be.
+
+    // Without `TCP_NODELAY`, small replies wait for acknowledgements, which adds to the delay.
     let (Ok(()), Ok(mut other)) = (stream.set_nodelay(true), connect(target).await) else {
         reset(&stream);
         return;

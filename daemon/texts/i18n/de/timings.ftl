@@ -3,7 +3,7 @@
 words-timings-profile = „{ $got }“ ist kein Profil. Zur Wahl stehen: { $all }
 timings-profile = Profil
 timings-own = keines (eigene Werte)
-timings-lease-shorter = Die Lease wird kürzer. Prüfen Sie vorher das stopBudget der Fachverfahren mit der Stufe guard: Ein Wächter, dessen Budget nicht in die Lease passt, beendet sein Programm.
+timings-lease-shorter = Die Lease wird kürzer. Ein Fachverfahren mit der Stufe guard stoppt, wenn sein stopBudget nicht mehr in die Lease passt. Prüfen Sie diese Budgets vorher.
 timings-lease-ends-first = Die Lease endet, bevor ein stummer Standort als ausgefallen gilt. Exklusive Fachverfahren stoppen also bei Unterbrechungen, die kein anderes Fachverfahren verschieben. Um das zu vermeiden, erhöhen Sie --lease.
 help-found_timings = Profil der Zeiten: standard (eine Pause von 6 s verschiebt nichts) oder quick (ein Standort gilt nach 2 s als ausgefallen) (Vorgabe: standard).
 help-timings-set_profile = Die Zeiten eines Profils übernehmen: standard oder quick. Andere Optionen haben Vorrang.

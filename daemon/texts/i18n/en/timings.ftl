@@ -3,7 +3,7 @@
 words-timings-profile = "{ $got }" is not a profile. Choose one of: { $all }
 timings-profile = profile
 timings-own = none (custom values)
-timings-lease-shorter = The lease becomes shorter. Check the stopBudget of workloads with the fence level guard first: a guard whose budget does not fit into the lease ends its program.
+timings-lease-shorter = The lease becomes shorter. A workload with the fence level guard stops if its stopBudget no longer fits into the lease. Check these budgets first.
 timings-lease-ends-first = The lease ends before a silent site counts as lost. So exclusive workloads stop during interruptions that move no other workload. To avoid that, raise --lease.
 help-found_timings = Profile of timings: standard (a pause of 6 s moves nothing), or quick (a site is lost after 2 s) (default: standard).
 help-timings-set_profile = Use the durations of a profile: standard or quick. Other options override them.
