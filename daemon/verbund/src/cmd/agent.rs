@@ -125,6 +125,7 @@ async fn run_agent<D: Driver>(
     driver: Arc<D>,
     mut election: Option<Election>,
 ) -> Result<Exit, Failure> {
+    let signal = stop_signal();
     let clock = Arc::new(SystemClock);
     let mut config = AgentConfig::new(enrolment.cluster.clone());
     guard_settings(&mut config.settings, options);
@@ -139,7 +140,10 @@ async fn run_agent<D: Driver>(
     let mut wait = RETRY_DELAY;
     let connection = loop {
         let (dialer, anchors) = (Dialer::default(), AnchorStore::in_folder(folder));
-        let opened = Connection::open(enrolment.clone(), signer.clone(), clock.clone(), dialer, anchors).await;
+        let opened = tokio::select! {
+            opened = Connection::open(enrolment.clone(), signer.clone(), clock.clone(), dialer, anchors) => opened,
+            () = stop_signal() => return Ok(Exit::Ok),
+        };
         match opened {
             Ok(connection) => break connection,
             Err(error) => {
@@ -151,7 +155,6 @@ async fn run_agent<D: Driver>(
             }
         }
     };
-    let signal = stop_signal();
     if let Some(election) = &mut election {
         tracing::info!(%cluster, "agent on standby; another one may be active");
         stage.send_replace(Stage::StandsBy);
