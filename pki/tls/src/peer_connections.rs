@@ -128,6 +128,11 @@ impl PeerConnections {
         self.0.routes.borrow().get(&node).cloned()
     }
 
+    #[must_use]
+    pub fn routes(&self) -> Arc<BTreeMap<NodeId, Route>> {
+        self.0.routes.borrow().clone()
+    }
+
     /// Processes all connections of an acceptor until it ends. Spawn this for each listener.
     pub async fn serve(&self, mut acceptor: Acceptor) {
         while let Some(accepted) = acceptor.next().await {

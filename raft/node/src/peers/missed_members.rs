@@ -101,13 +101,11 @@ impl MissedMembers {
         state.applied().index < self.index && self.since.elapsed() < HOLDS
     }
 
-    /// Adds the trust domains that the state lacks.
+    /// Adds the trust domains that the bundle lacks.
     pub(super) fn add_domains(&self, state: &State, bundle: &mut Bundle) {
         for member in self.unknown(state) {
-            if state.site(&member.site).is_none() {
-                let anchors = member.anchors.iter().map(|anchor| anchor.0.clone()).collect();
-                bundle.domains.insert(domain_of(state, member), Domain { anchors, ..Domain::default() });
-            }
+            let anchors = member.anchors.iter().map(|anchor| anchor.0.clone()).collect();
+            bundle.domains.entry(domain_of(state, member)).or_insert(Domain { anchors, ..Domain::default() });
         }
     }
 

@@ -178,34 +178,28 @@ impl Transport {
         self.trust.set_profile(state.crypto_profile());
         let current = self.trust.bundle();
         let told = self.reported_members.get(&state);
-        let mut bundle = bundle_of(&state, &current);
+
+        // A joining node gets trust and routes that are newer than its own state. They are used until the state has
+        // caught up.
+        let is_behind = state.applied().index + 1 < self.given;
+        let (mut bundle, mut routes) = if is_behind {
+            (current.clone(), BTreeMap::clone(&self.connections.routes()))
+        } else {
+            (bundle_of(&state, &current), routes_of(&state, self.local.id, &self.networks))
+        };
         if let Some(told) = &told {
             told.add_domains(&state, &mut bundle);
+            for (node, route) in told.routes(&state, &self.networks).filter(|(node, _)| *node != self.local.id) {
+                routes.entry(node).or_insert(route);
+            }
         }
+
         self.directive_store.add_to(&mut bundle, &self.site);
-        // A joining node gets trust and routes that are newer than its own state. They are used until the state has
-        // caught up, but directives exclude nodes at once.
-        let behind = bundle.sequence < self.given;
-        let same = || Bundle { sequence: current.sequence, ..bundle.clone() } == current;
-        if behind && !same() {
-            tracing::debug!(
-                sequence = current.sequence,
-                "state older than the trust bundle received on joining; keeping that bundle"
-            );
-            let mut bundle = current.clone();
-            self.directive_store.add_to(&mut bundle, &self.site);
-            let closed = self.install(bundle, &current);
-            self.keep(&mut keepers, &self.lines_known(&state));
-            return closed;
-        }
         let closed = self.install(bundle, &current);
-        let mut routes = routes_of(&state, self.local.id, &self.networks);
-        if let Some(told) = &told {
-            routes.extend(told.routes(&state, &self.networks).filter(|(node, _)| *node != self.local.id));
-        }
+
         routes.retain(|node, route| !self.directive_store.distrusts_node(*node, &route.id.trust_domain.site));
         let known: BTreeSet<NodeId> = routes.keys().copied().collect();
-        for told in to_notify(&state, &self.site, &self.networks) {
+        for told in to_notify(&state, &self.site, &self.networks).into_iter().filter(|_| !is_behind) {
             routes.entry(told.key).or_insert(told.route);
         }
         let reached: BTreeSet<NodeId> = routes.keys().copied().collect();
@@ -254,10 +248,6 @@ impl Transport {
         for id in ids {
             self.trust.hang_up(&id, why);
         }
-    }
-
-    fn lines_known(&self, state: &State) -> BTreeSet<NodeId> {
-        state.nodes().map(|node| node.value.id).filter(|node| self.connections.route(*node).is_some()).collect()
     }
 
     fn keep(&self, keepers: &mut BTreeMap<NodeId, Keeper>, known: &BTreeSet<NodeId>) {

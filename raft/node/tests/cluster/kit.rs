@@ -304,10 +304,26 @@ impl Cluster {
         self.start_joiner(id, None).await
     }
 
+    /// Admits a new site, and starts its node only after `meanwhile`, with the members that it learned on joining.
+    pub async fn admit_late(&mut self, listens: bool, meanwhile: impl AsyncFnOnce(&mut Self)) -> usize {
+        let (listener, address) = listens.then_some(listen().await).unzip();
+        // In the founder's Land, it is the last choice for a vote.
+        let id = self.admit_site(Site { land: self.sites[0].land, ..new_site(self.sites.len() + 1, address) }).await;
+        let (site, given) = (self.sites.len() - 1, self.members_for(id));
+
+        meanwhile(self).await;
+        let running = self.start(id, site, listener, false, Some(given)).await;
+        self.nodes.push(Some(running));
+        self.nodes.len() - 1
+    }
+
     /// Invites a site, requests its admission and approves it.
     async fn admit_only(&mut self, address: Option<SocketAddr>) -> NodeId {
+        self.admit_site(new_site(self.sites.len() + 1, address)).await
+    }
+
+    async fn admit_site(&mut self, site: Site) -> NodeId {
         let number = self.sites.len() + 1;
-        let site = new_site(number, address);
         let contact = self.nodes.iter().position(Option::is_some).unwrap();
         let org_admin = SoftwareKey::generate(Algorithm::P256).unwrap();
         let create = Command::CreateOrganisation {
@@ -337,11 +353,14 @@ impl Cluster {
 
     /// Starts an admitted node with the trust bundle and the routes of a running one.
     async fn start_joiner(&mut self, id: NodeId, listener: Option<TcpListener>) -> usize {
-        let contact = self.all().next().unwrap().node.read_stale().0;
-        let given = (bundle_of(&contact, &Bundle::default()), routes_of(&contact, id, &Default::default()));
-        let running = self.start(id, self.sites.len() - 1, listener, false, Some(given)).await;
+        let running = self.start(id, self.sites.len() - 1, listener, false, Some(self.members_for(id))).await;
         self.nodes.push(Some(running));
         self.nodes.len() - 1
+    }
+
+    fn members_for(&self, id: NodeId) -> (Bundle, BTreeMap<NodeId, verbund_tls::Route>) {
+        let contact = self.all().next().unwrap().node.read_stale().0;
+        (bundle_of(&contact, &Bundle::default()), routes_of(&contact, id, &Default::default()))
     }
 
     async fn start(

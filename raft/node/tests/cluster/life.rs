@@ -254,9 +254,15 @@ async fn with_unknown_leader() -> (Cluster, usize, Gone) {
     let mut cluster = Cluster::of(3).await;
     let victim = cluster.follower().await;
     let gone = cluster.kill(victim).await;
+    admit_a_leader(&mut cluster, 5).await;
+    (cluster, victim, gone)
+}
+
+/// Admits two sites, waits for this number of voters, and makes one of the two the leader.
+async fn admit_a_leader(cluster: &mut Cluster, voters: usize) {
     let new = [cluster.admit().await, cluster.admit().await];
-    cluster.until_voters(5).await;
-    // Make one of the new sites the leader, which the stopped node does not know.
+    cluster.until_voters(voters).await;
+
     let mut leader = cluster.leader().await;
     while !new.contains(&leader) {
         let wanted = cluster.node(new[0]).id();
@@ -265,7 +271,16 @@ async fn with_unknown_leader() -> (Cluster, usize, Gone) {
         leader = cluster.leader().await;
     }
     cluster.must(leader, cluster.entry("meanwhile")).await;
-    (cluster, victim, gone)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn joiner_follows_a_leader_admitted_after_it() {
+    for listens in [true, false] {
+        let mut cluster = Cluster::of(1).await;
+        let late = cluster.admit_late(listens, async |cluster| admit_a_leader(cluster, 3).await).await;
+
+        until("the joiner has the entry", || entry_exists(&cluster.node(late).read_stale().0, "meanwhile")).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
