@@ -28,6 +28,11 @@ pub async fn log_end(node: &NodeHandle) -> Result<LogEndView, String> {
     let coordinators = &state.federation().value.coordinators;
     let nodes = state.active_nodes();
     let nodes = nodes.map(|(node, site)| Awaited { site: site.value.name.clone(), node: node.value.id }).collect();
+
+    // A restored node has the directives of its backup only in its log.
+    let recorded = state.directives().map(|held| (held.value.number, held.value.hash));
+    let held = node.directives().pop().map(|last| (last.directive.number, last.hash));
+
     Ok(LogEndView {
         signed,
         coordinator_set_version: coordinators.version,
@@ -35,7 +40,7 @@ pub async fn log_end(node: &NodeHandle) -> Result<LogEndView, String> {
         voters: state.membership().0.configs.clone(),
         nodes,
         seen: seen.into_iter().map(|(node, index)| SeenHead { node, index }).collect(),
-        last_directive: node.directives().pop().map(|last| (last.directive.number, last.hash)),
+        last_directive: recorded.chain(held).max(),
         restored: node.is_restored(),
     })
 }

@@ -47,9 +47,9 @@ fn applied(federation: &Federation, site: usize) -> u64 {
 fn restore(federation: &Federation, site: usize, backup: &str) {
     federation.lose_all_but_keys(site).unwrap();
     let data = federation.sites[site].data_dir();
-    let keys = data.with_extension("keys");
+    let keys = format!("{backup}.keys");
     std::fs::rename(&data, &keys).unwrap();
-    let (data, keys, id) = (data.display().to_string(), keys.display().to_string(), federation.id.to_string());
+    let (data, id) = (data.display().to_string(), federation.id.to_string());
     let arguments =
         ["backup", "restore", backup, "--found", "--data-dir", &data, "--ca-dir", &keys, "--federation", &id];
     federation.cli.run(&arguments).unwrap();
@@ -123,5 +123,13 @@ async fn longest_backup_founds_the_next_generation() {
     };
     until_async("the new node having caught up", TIMEOUT, caught_up).await.unwrap();
     // The backup of the first site starts with the genesis document, so it has all records.
-    backup(&federation, 0, "own", applied(&federation, 0)).await;
+    let (own, _) = backup(&federation, 0, "own", applied(&federation, 0)).await;
+
+    // A second recovery must follow the directive of the first one, which only the backup contains.
+    federation.sites[..2].iter_mut().try_for_each(verbund_kit::Site::kill).unwrap();
+    restore(&federation, 0, &own);
+    federation.sites[0].launch(&cli).unwrap();
+    let (plan, _) =
+        until_async("the end of the backup", TIMEOUT, || async { federation.recover_plan(1) }).await.unwrap();
+    assert_eq!(plan["answered"][0]["lastDirective"][0], 1, "{plan}");
 }
