@@ -18,6 +18,8 @@ use super::records::Records;
 pub const SITES: usize = 3;
 /// How long any step may take before the run is aborted.
 const BOUND: Duration = Duration::from_secs(180);
+/// The further time for each workload before a loss. The leader finds standbys one after the other, each with its own commit.
+const BOUND_PER_WORKLOAD: Duration = Duration::from_millis(500);
 
 /// A federation of three sites with a simulated cluster each.
 pub struct Cluster {
@@ -116,7 +118,8 @@ impl Cluster {
             ensure!(resting == workloads, "{resting} of {workloads} are ready at {cluster} with a standby elsewhere");
             Ok(())
         };
-        let settled = placements.until("workloads running at the site that is to be lost", BOUND, settled).await;
+        let bound = BOUND + BOUND_PER_WORKLOAD * u32::try_from(workloads)?;
+        let settled = placements.until("workloads running at the site that is to be lost", bound, settled).await;
         settled.with_context(|| self.federation.logs()).map(drop)
     }
 
