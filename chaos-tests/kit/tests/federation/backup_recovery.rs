@@ -125,7 +125,7 @@ async fn longest_backup_founds_the_next_generation() {
     // The backup of the first site starts with the genesis document, so it has all records.
     let (own, _) = backup(&federation, 0, "own", applied(&federation, 0)).await;
 
-    // A second recovery must follow the directive of the first one, which only the backup contains.
+    // The restored node must report the directive of the first recovery, so that a second one gets the next number.
     federation.sites[..2].iter_mut().try_for_each(verbund_kit::Site::kill).unwrap();
     restore(&federation, 0, &own);
     federation.sites[0].launch(&cli).unwrap();

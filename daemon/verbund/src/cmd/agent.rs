@@ -137,24 +137,12 @@ async fn run_agent<D: Driver>(
             Failure::new(t!("agent-metrics-listen", address = address.to_string(), reason = reason))
         })?;
     }
-    let mut wait = RETRY_DELAY;
-    let connection = loop {
-        let (dialer, anchors) = (Dialer::default(), AnchorStore::in_folder(folder));
-        let opened = tokio::select! {
-            opened = Connection::open(enrolment.clone(), signer.clone(), clock.clone(), dialer, anchors) => opened,
-            () = stop_signal() => return Ok(Exit::Ok),
-        };
-        match opened {
-            Ok(connection) => break connection,
-            Err(error) => {
-                tracing::warn!(%error, "cannot get a certificate from the site's daemons; retrying");
-                if stopped_within(wait).await {
-                    return Ok(Exit::Ok);
-                }
-                wait = (wait * 2).min(MAX_RETRY_DELAY);
-            }
-        }
+
+    let connection = tokio::select! {
+        connection = connect(folder, &enrolment, &signer, &clock) => connection,
+        () = stop_signal() => return Ok(Exit::Ok),
     };
+
     if let Some(election) = &mut election {
         tracing::info!(%cluster, "agent on standby; another one may be active");
         stage.send_replace(Stage::StandsBy);
@@ -225,11 +213,23 @@ async fn guards<D: Driver, U: verbund_agent::Uplink>(
     })
 }
 
-/// Waits. Returns true if the process receives a signal to stop meanwhile.
-async fn stopped_within(wait: std::time::Duration) -> bool {
-    tokio::select! {
-        () = tokio::time::sleep(wait) => false,
-        () = stop_signal() => true,
+/// Connects to the site's daemons, and retries until one of them issues a certificate.
+async fn connect(
+    folder: &Path,
+    enrolment: &Enrolment,
+    signer: &Arc<dyn Signer>,
+    clock: &Arc<SystemClock>,
+) -> Connection {
+    let mut wait = RETRY_DELAY;
+    loop {
+        let (dialer, anchors) = (Dialer::default(), AnchorStore::in_folder(folder));
+        match Connection::open(enrolment.clone(), signer.clone(), clock.clone(), dialer, anchors).await {
+            Ok(connection) => return connection,
+            Err(error) => tracing::warn!(%error, "cannot get a certificate from the site's daemons; retrying"),
+        }
+
+        tokio::time::sleep(wait).await;
+        wait = (wait * 2).min(MAX_RETRY_DELAY);
     }
 }
 

@@ -3,7 +3,8 @@
 //! If one of them became the leader, this node would refuse its connections. Then it would never receive the entries
 //! that admit that member. So each exchange of heads also contains the last change of members. A node that
 //! lacks that change **and receives no entries** asks the peer for the members. It uses those that its own state lacks
-//! only for connections, and only until its state has caught up or some time has passed.
+//! only for connections, and only until its state has caught up or some time has passed. A joining node uses them
+//! until its state has reached its own admission, however long that takes.
 //!
 //! A malicious peer could report members that do not exist, which could then connect. Their entries are checked like
 //! those of any leader. If they show a different history, this node halts alone.

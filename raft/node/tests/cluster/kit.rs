@@ -307,9 +307,9 @@ impl Cluster {
     /// Admits a new site, and starts its node only after `meanwhile`, with the members that it learned on joining.
     pub async fn admit_late(&mut self, listens: bool, meanwhile: impl AsyncFnOnce(&mut Self)) -> usize {
         let (listener, address) = listens.then_some(listen().await).unzip();
-        // In the founder's Land, it is the last choice for a vote.
+        // The site is in the founder's Land, so later sites get their votes first.
         let id = self.admit_site(Site { land: self.sites[0].land, ..new_site(self.sites.len() + 1, address) }).await;
-        let (site, given) = (self.sites.len() - 1, self.members_for(id));
+        let (site, given) = (self.sites.len() - 1, self.members_for(id, self.first_running()));
 
         meanwhile(self).await;
         let running = self.start(id, site, listener, false, Some(given)).await;
@@ -324,7 +324,7 @@ impl Cluster {
 
     async fn admit_site(&mut self, site: Site) -> NodeId {
         let number = self.sites.len() + 1;
-        let contact = self.nodes.iter().position(Option::is_some).unwrap();
+        let contact = self.first_running();
         let org_admin = SoftwareKey::generate(Algorithm::P256).unwrap();
         let create = Command::CreateOrganisation {
             name: site.organisation.clone(),
@@ -353,14 +353,21 @@ impl Cluster {
 
     /// Starts an admitted node with the trust bundle and the routes of a running one.
     async fn start_joiner(&mut self, id: NodeId, listener: Option<TcpListener>) -> usize {
-        let running = self.start(id, self.sites.len() - 1, listener, false, Some(self.members_for(id))).await;
+        let running = self
+            .start(id, self.sites.len() - 1, listener, false, Some(self.members_for(id, self.first_running())))
+            .await;
         self.nodes.push(Some(running));
         self.nodes.len() - 1
     }
 
-    fn members_for(&self, id: NodeId) -> (Bundle, BTreeMap<NodeId, verbund_tls::Route>) {
-        let contact = self.all().next().unwrap().node.read_stale().0;
-        (bundle_of(&contact, &Bundle::default()), routes_of(&contact, id, &Default::default()))
+    /// Returns the trust bundle and the routes that the joiner `id` gets from the node at `contact`.
+    fn members_for(&self, id: NodeId, contact: usize) -> (Bundle, BTreeMap<NodeId, verbund_tls::Route>) {
+        let known = self.node(contact).read_stale().0;
+        (bundle_of(&known, &Bundle::default()), routes_of(&known, id, &Default::default()))
+    }
+
+    fn first_running(&self) -> usize {
+        self.nodes.iter().position(Option::is_some).unwrap()
     }
 
     async fn start(
@@ -494,8 +501,7 @@ impl Cluster {
             panic!("the node was not added")
         };
         prepare(self, node);
-        let known = self.node(contact).read_stale().0;
-        let given = (bundle_of(&known, &Bundle::default()), routes_of(&known, node, &Default::default()));
+        let given = self.members_for(node, contact);
         let running = self.start(node, site, Some(listener), false, Some(given)).await;
         self.nodes.push(Some(running));
         self.nodes.len() - 1

@@ -18,7 +18,7 @@ use super::records::Records;
 pub const SITES: usize = 3;
 /// How long any step may take before the run is aborted.
 const BOUND: Duration = Duration::from_secs(180);
-/// The further time for each workload before a loss. The leader finds standbys one after the other, each with its own commit.
+/// The extra time to prepare each workload. The leader finds standbys one after the other, each with its own commit.
 const BOUND_PER_WORKLOAD: Duration = Duration::from_millis(500);
 
 /// A federation of three sites with a simulated cluster each.
