@@ -1,7 +1,7 @@
 //! Determines whether objects are ready, and if not, what they wait for.
 
 use serde_json::Value;
-use verbund_model::resource::ApiKind;
+use verbund_model::resource::{ApiKind, Data};
 
 use crate::observed::ObservedPod;
 
@@ -33,8 +33,14 @@ pub fn of(kind: &ApiKind, live: &Value) -> Readiness {
         | ("batch", "CronJob")
         | ("rbac.authorization.k8s.io" | "networking.k8s.io" | "policy" | "scheduling.k8s.io", _)
         | ("autoscaling" | "admissionregistration.k8s.io" | "coordination.k8s.io", _) => Readiness::Ready,
-        ("apiextensions.k8s.io", "CustomResourceDefinition") => conditions(live, &["Established"]),
-        _ => conditions(live, &["Ready", "Available", "Established", "Healthy"]),
+        ("apiextensions.k8s.io", "CustomResourceDefinition") => {
+            conditions(live, &["Established"]).unwrap_or_else(|| Readiness::Waiting("not established yet".to_owned()))
+        }
+        (Data::GROUP, "Cluster") => {
+            conditions(live, &["Ready"]).unwrap_or_else(|| Readiness::Waiting("waiting for its operator".to_owned()))
+        }
+        // Many kinds never get a condition.
+        _ => conditions(live, &["Ready", "Available", "Established", "Healthy"]).unwrap_or(Readiness::Ready),
     }
 }
 
@@ -189,17 +195,14 @@ fn claim(live: &Value) -> Readiness {
     }
 }
 
-/// Uses the first of these conditions that the object has. An object without any of them is ready as soon as it exists.
-fn conditions(live: &Value, names: &[&str]) -> Readiness {
+/// Uses the first of these conditions that the object has. Returns `None` if it has none of them.
+fn conditions(live: &Value, names: &[&str]) -> Option<Readiness> {
     if let Some(stalled) = condition(live, "Stalled").filter(|condition| condition["status"] == "True") {
-        return Readiness::Failed(told(stalled));
+        return Some(Readiness::Failed(told(stalled)));
     }
-    match names.iter().find_map(|name| condition(live, name)) {
-        Some(found) if found["status"] == "True" => Readiness::Ready,
-        Some(found) => Readiness::Waiting(told(found)),
-        None if names == ["Established"] => Readiness::Waiting("not established yet".to_owned()),
-        None => Readiness::Ready,
-    }
+
+    let found = names.iter().find_map(|name| condition(live, name))?;
+    Some(if found["status"] == "True" { Readiness::Ready } else { Readiness::Waiting(told(found)) })
 }
 
 #[cfg(test)]

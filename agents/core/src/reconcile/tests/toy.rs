@@ -103,6 +103,9 @@ impl Toy {
             let running = self.pods.keys().filter(|name| name.starts_with(&key.name)).count();
             body["status"] = json!({ "replicas": running, "updatedReplicas": running, "availableReplicas": running });
         }
+        for (_, body) in self.objects.iter_mut().filter(|(key, _)| key.kind.kind == "Cluster") {
+            body["status"]["conditions"] = json!([{ "type": "Ready", "status": "True" }]);
+        }
     }
 
     fn start(&mut self, name: String, template: &Value) {

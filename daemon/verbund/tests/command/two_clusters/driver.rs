@@ -84,10 +84,14 @@ impl Driver for TestCluster {
         if let Some(reason) = self.rejection(object) {
             return Err(ApiError::Refused(reason));
         }
-        self.simulated.apply(workload, object).await?;
-        if object.key.kind.group == Data::GROUP {
-            *self.database.lock().unwrap() = Some(object.body.clone());
+        if object.key.kind.group != Data::GROUP {
+            return self.simulated.apply(workload, object).await;
         }
+
+        let mut ready = object.clone();
+        ready.body["status"] = json!({ "conditions": [{ "type": "Ready", "status": "True" }] });
+        self.simulated.apply(workload, &ready).await?;
+        *self.database.lock().unwrap() = Some(ready.body);
         Ok(())
     }
 
