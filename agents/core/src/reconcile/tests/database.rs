@@ -260,6 +260,17 @@ fn database_of_unknown_origin_is_kept() {
 }
 
 #[test]
+fn primary_is_kept_if_a_recovery_has_lost_the_move_to_it() {
+    for state in [ReplicaState::Current, ReplicaState::Detached] {
+        let mut site = Site::primary();
+        site.seen.hopeless = true;
+
+        let actions = site.follow(DesiredRole::Standby, 0, Replication { state, ..log("beta", "alpha") });
+        assert!(site.live().is_some() && site.pods().is_empty() && reports(&actions).is_empty());
+    }
+}
+
+#[test]
 fn replica_that_cannot_catch_up_is_discarded_once_it_is_detached() {
     let mut site = Site::standby();
     site.seen.hopeless = true;
