@@ -37,7 +37,7 @@ pub fn of(kind: &ApiKind, live: &Value) -> Readiness {
             conditions(live, &["Established"]).unwrap_or_else(|| Readiness::Waiting("not established yet".to_owned()))
         }
         (Data::GROUP, "Cluster") => {
-            conditions(live, &["Ready"]).unwrap_or_else(|| Readiness::Waiting("waiting for its operator".to_owned()))
+            conditions(live, &["Ready"]).unwrap_or_else(|| Readiness::Waiting("waiting for CloudNativePG".to_owned()))
         }
         // Many kinds never get a condition.
         _ => conditions(live, &["Ready", "Available", "Established", "Healthy"]).unwrap_or(Readiness::Ready),

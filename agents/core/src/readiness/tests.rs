@@ -108,11 +108,11 @@ fn other_kinds_use_their_conditions() {
 }
 
 #[test]
-fn database_is_not_ready_before_its_operator_says_so() {
+fn database_without_a_ready_condition_waits() {
     let database = "postgresql.cnpg.io/v1/Cluster";
     let ready = json!({ "status": { "conditions": [{ "type": "Ready", "status": "True" }] } });
 
-    assert_eq!(waits(database, json!({})), "waiting for its operator");
-    assert_eq!(waits(database, json!({ "status": { "image": "postgresql:17" } })), "waiting for its operator");
+    assert_eq!(waits(database, json!({})), "waiting for CloudNativePG");
+    assert_eq!(waits(database, json!({ "status": { "image": "postgresql:17" } })), "waiting for CloudNativePG");
     assert_eq!(of_kind(database, ready), Readiness::Ready);
 }

@@ -353,9 +353,8 @@ impl Cluster {
 
     /// Starts an admitted node with the trust bundle and the routes of a running one.
     async fn start_joiner(&mut self, id: NodeId, listener: Option<TcpListener>) -> usize {
-        let running = self
-            .start(id, self.sites.len() - 1, listener, false, Some(self.members_for(id, self.first_running())))
-            .await;
+        let given = self.members_for(id, self.first_running());
+        let running = self.start(id, self.sites.len() - 1, listener, false, Some(given)).await;
         self.nodes.push(Some(running));
         self.nodes.len() - 1
     }

@@ -260,7 +260,7 @@ fn database_of_unknown_origin_is_kept() {
 }
 
 #[test]
-fn primary_is_kept_if_a_recovery_has_lost_the_move_to_it() {
+fn promoted_database_is_kept_if_the_log_names_another_primary() {
     for state in [ReplicaState::Current, ReplicaState::Detached] {
         let mut site = Site::primary();
         site.seen.hopeless = true;
