@@ -25,6 +25,15 @@ imagesTo: ""
 # Secret of type kubernetes.io/dockerconfigjson with the login of the agent for it.
 imagesLoginSecret: ""
 
+# HTTP CONNECT proxy through which the agent reaches registries. It reaches the registry in imagesTo directly.
+proxy:
+  # host:port
+  address: ""
+  # Secret whose key "credentials" contains user:password for the proxy.
+  credentialsSecret: ""
+  # Further hosts to reach directly: names, IP addresses, or domains that start with a dot.
+  except: []
+
 # logLevel: error, warn, info, debug or trace. logFormat: text or json.
 logLevel: info
 logFormat: text

@@ -49,5 +49,5 @@ pub use connect::{ConnectError, Connection, connect};
 pub use driver::{KubeDriver, Options};
 pub use election::{Election, NAME as ELECTION};
 pub use error::KubeError;
-pub use registry::{CaError, Registries, SiteRegistry, SiteRegistryError};
+pub use registry::{Registries, RegistriesError, SiteRegistry, SiteRegistryError};
 pub use stop::FINALIZER;

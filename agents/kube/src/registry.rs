@@ -4,6 +4,9 @@
 //! The authors of workloads name the images, so any server may be the registry. That is why only `https` is used, also for
 //! redirects and for servers that issue tokens. Addresses that cannot belong to a host are refused, answers have a size limit,
 //! and content must match its digest.
+//!
+//! A proxy resolves names itself, so then only the name or address in the URL is checked. If a name leads to another service, the
+//! TLS handshake fails before a request is sent.
 
 mod copy;
 mod digest;
@@ -14,29 +17,24 @@ mod reference;
 mod repository;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::pin::Pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use http::header::{AUTHORIZATION, LOCATION};
 use http::{HeaderMap, Method, Request, StatusCode, Uri};
-use http_body_util::combinators::UnsyncBoxBody;
-use http_body_util::{BodyExt as _, Full, Limited};
-use hyper::body::{Bytes, Incoming};
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::client::legacy::connect::dns::Name;
-use hyper_util::rt::TokioExecutor;
+use http_body_util::{BodyExt as _, Limited};
+use hyper::body::Bytes;
+use reqwest::Body;
+use reqwest::dns::{Addrs, Name, Resolve, Resolving};
+use rustls::RootCertStore;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
-use rustls::{ClientConfig, RootCertStore};
 use serde_json::Value;
-use tower::util::ServiceFn;
 use verbund_agent_core::ImageConfig;
+use verbund_tls::Proxy;
+use verbund_tls::web::{self, WebError};
 
 use crate::address;
 pub use copy::{SiteRegistry, SiteRegistryError};
@@ -78,15 +76,13 @@ pub(crate) enum RegistryError {
     Site(#[from] SiteRegistryError),
 }
 
-type Resolving = Pin<Box<dyn Future<Output = io::Result<std::vec::IntoIter<SocketAddr>>> + Send>>;
-type Connector = HttpConnector<ServiceFn<fn(Name) -> Resolving>>;
-type Body = UnsyncBoxBody<Bytes, Box<dyn std::error::Error + Send + Sync>>;
-
+/// The reason why there is no client for registries.
 #[derive(Debug, thiserror::Error)]
-#[error("cannot read the registries' CA certificates in {}: {why}", path.display())]
-pub struct CaError {
-    path: PathBuf,
-    why: String,
+pub enum RegistriesError {
+    #[error("cannot read the registries' CA certificates in {}: {why}", path.display())]
+    Ca { path: PathBuf, why: String },
+    #[error(transparent)]
+    Client(#[from] WebError),
 }
 
 /// The configuration of an image, and its platform.
@@ -100,7 +96,8 @@ struct PlatformConfig {
 /// The client for registries.
 #[derive(Debug)]
 pub struct Registries {
-    http: Client<HttpsConnector<Connector>, Body>,
+    http: reqwest::Client,
+    proxy: Option<Proxy>,
     /// Configurations by their digest.
     configs: Mutex<BTreeMap<String, PlatformConfig>>,
 }
@@ -117,12 +114,13 @@ impl RegistryError {
 
 impl Registries {
     /// Creates a client that trusts the certification authorities of this machine, and those in `ca`, a file of certificates
-    /// (PEM). Fails if the file contains none.
-    pub fn new(ca: Option<&Path>) -> Result<Self, CaError> {
+    /// (PEM). Fails if the file contains none, or if the proxy's password cannot be read.
+    pub fn new(ca: Option<&Path>, proxy: Option<Proxy>) -> Result<Self, RegistriesError> {
         let mut roots = RootCertStore::empty();
         // Container images often do not contain any certification authorities. Then only those in `ca` are trusted.
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-        let why = |path: &Path, why: String| CaError { path: path.to_owned(), why };
+
+        let why = |path: &Path, why: String| RegistriesError::Ca { path: path.to_owned(), why };
         if let Some(path) = ca {
             let before = roots.len();
             for certificate in CertificateDer::pem_file_iter(path).map_err(|error| why(path, error.to_string()))? {
@@ -137,19 +135,9 @@ impl Registries {
                 ));
             }
         }
-        let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-        let tls = ClientConfig::builder_with_provider(provider)
-            .with_protocol_versions(rustls::DEFAULT_VERSIONS)
-            .map_err(|error| why(Path::new(""), error.to_string()))?
-            .with_root_certificates(roots)
-            .with_no_client_auth();
-        let resolve: fn(Name) -> Resolving = |name| Box::pin(resolve(name));
-        let mut connector = HttpConnector::new_with_resolver(tower::service_fn(resolve));
-        connector.enforce_http(false);
-        connector.set_connect_timeout(Some(REQUEST_TIMEOUT));
-        let connector =
-            HttpsConnectorBuilder::new().with_tls_config(tls).https_only().enable_http1().wrap_connector(connector);
-        Ok(Self { http: Client::builder(TokioExecutor::new()).build(connector), configs: Mutex::default() })
+
+        let http = web::client(roots, proxy.as_ref())?.dns_resolver(HostAddresses).connect_timeout(REQUEST_TIMEOUT);
+        Ok(Self { http: http.build().map_err(WebError::from)?, proxy, configs: Mutex::default() })
     }
 
     /// Returns the configuration of an image for nodes of one of these architectures. Uses the logins that match the image.
@@ -235,17 +223,16 @@ impl Registries {
 
     /// Sends a request, and returns the whole answer.
     async fn ask(&self, request: &Asked) -> Result<Answer, RegistryError> {
-        let host = request.uri.host().unwrap_or_default().to_owned();
         let asked = tokio::time::timeout(REQUEST_TIMEOUT, async { self.send(request).await?.whole().await });
         let late = || format!("no answer within {} s", REQUEST_TIMEOUT.as_secs());
-        asked.await.map_err(|_| RegistryError::Unreachable { host, why: late() })?
+        asked.await.map_err(|_| self.unreachable(&request.uri.to_string(), late()))?
     }
 
     /// Sends a request and follows redirects. The password is only sent to the first server.
     async fn send(&self, request: &Asked) -> Result<Arriving, RegistryError> {
         let Asked { method, mut uri, mut headers, content } = request.clone();
         for _ in 0..MAX_REDIRECTS {
-            let mut request = Request::new(Full::new(content.clone()).map_err(|never| match never {}).boxed_unsync());
+            let mut request = Request::new(Body::from(content.clone()));
             *request.method_mut() = method.clone();
             *request.uri_mut() = uri.clone();
             request.headers_mut().clone_from(&headers);
@@ -266,29 +253,50 @@ impl Registries {
 
     /// Sends one request, unless its address cannot belong to a registry.
     async fn exchange(&self, request: Request<Body>) -> Result<Arriving, RegistryError> {
-        let uri = request.uri();
-        let host = uri.host().unwrap_or_default().to_owned();
-        if uri.scheme_str() != Some("https") || !address::is_host_name(&host) {
-            return Err(RegistryError::Address(uri.to_string()));
-        }
-        match self.http.request(request).await {
+        // Check the parsed URL, because the client connects to that.
+        let wrong = RegistryError::Address(request.uri().to_string());
+        let is_allowed = |request: &reqwest::Request| {
+            request.url().scheme() == "https" && request.url().host_str().is_some_and(address::is_host_name)
+        };
+        let request = reqwest::Request::try_from(request).ok().filter(is_allowed).ok_or(wrong)?;
+
+        let url = request.url().clone();
+        let host = url.host_str().unwrap_or_default().to_owned();
+        match self.http.execute(request).await {
             Ok(answer) => {
-                let (parts, body) = answer.into_parts();
+                let (parts, body) = http::Response::from(answer).into_parts();
                 Ok(Arriving { status: parts.status, headers: parts.headers, body, host })
             }
-            Err(error) => Err(RegistryError::Unreachable { host, why: crate::error::chain(&error) }),
+            // The URL may contain a signature.
+            Err(error) => Err(self.unreachable(url.as_str(), crate::error::chain(&error.without_url()))),
         }
+    }
+
+    /// Returns the error for a request without an answer. It names the proxy, if the request went through it.
+    fn unreachable(&self, url: &str, mut why: String) -> RegistryError {
+        let Ok(url) = url.parse::<reqwest::Url>() else { return RegistryError::Address(url.to_owned()) };
+
+        if let Some(Proxy { address, .. }) = self.proxy.as_ref().filter(|proxy| proxy.carries(&url)) {
+            why += &format!("; check that the proxy {address} allows this host, or add the host to --proxy-except");
+        }
+        RegistryError::Unreachable { host: url.host_str().unwrap_or_default().to_owned(), why }
     }
 }
 
-/// Returns the addresses of a name, without those that cannot belong to a host.
-async fn resolve(name: Name) -> io::Result<std::vec::IntoIter<SocketAddr>> {
-    let all = tokio::net::lookup_host((name.as_str(), 0)).await?;
-    let hosts: Vec<SocketAddr> = all.filter(|address| address::is_host_address(address.ip())).collect();
-    if hosts.is_empty() {
-        return Err(io::Error::other(format!("{} has no address that can be a registry's", name.as_str())));
+/// A resolver that leaves out addresses that cannot belong to a host.
+struct HostAddresses;
+
+impl Resolve for HostAddresses {
+    fn resolve(&self, name: Name) -> Resolving {
+        Box::pin(async move {
+            let all = tokio::net::lookup_host((name.as_str(), 0)).await?;
+            let hosts: Vec<SocketAddr> = all.filter(|address| address::is_host_address(address.ip())).collect();
+            if hosts.is_empty() {
+                return Err(format!("{} has no address that can be a registry's", name.as_str()).into());
+            }
+            Ok(Box::new(hosts.into_iter()) as Addrs)
+        })
     }
-    Ok(hosts.into_iter())
 }
 
 /// A request whose content is small.
@@ -304,7 +312,7 @@ struct Asked {
 struct Arriving {
     status: StatusCode,
     headers: HeaderMap,
-    body: Incoming,
+    body: Body,
     host: String,
 }
 

@@ -8,6 +8,8 @@ mod https;
 mod images;
 #[path = "faults/logs.rs"]
 mod logs;
+#[path = "faults/proxy.rs"]
+mod proxy;
 #[path = "faults/registry.rs"]
 mod registry;
 #[path = "faults/scripted.rs"]

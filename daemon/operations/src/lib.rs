@@ -66,6 +66,7 @@ pub mod unlocking;
 pub mod upgrade;
 pub mod values;
 pub mod volumes;
+pub mod web;
 pub mod why;
 pub mod yaml;
 

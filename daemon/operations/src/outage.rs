@@ -1,24 +1,19 @@
 //! Measures from outside how long a service gives no answer: requests its address ten times a second, each time with a new name
 //! lookup and a new connection, as a new visitor would.
 
-use std::error::Error;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use http_body_util::Empty;
 use hyper::Uri;
-use hyper::body::Bytes;
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::TokioExecutor;
-use rustls::{ClientConfig, RootCertStore};
+use reqwest::{Method, Request, Url};
 use serde::Serialize;
 use tokio::task::JoinSet;
 use tokio::time::MissedTickBehavior;
+use verbund_tls::Proxy;
 
 use crate::failure::Failure;
 use crate::t;
+use crate::web::WebClient;
 
 /// Time between the beginnings of two requests.
 const INTERVAL: Duration = Duration::from_millis(100);
@@ -30,8 +25,8 @@ pub const LAST_WAIT: Duration = Duration::from_secs(30);
 /// The web address of a service.
 #[derive(Clone)]
 pub struct Service {
-    uri: Uri,
-    http: Client<HttpsConnector<HttpConnector>, Empty<Bytes>>,
+    url: Url,
+    http: WebClient,
 }
 
 /// The longest time for which a service gave no good answer. Good answers have a status below 400.
@@ -51,40 +46,41 @@ pub struct Outage {
 
 impl Service {
     /// Fails unless `url` is an `http` or `https` address.
-    pub fn new(url: &str) -> Result<Self, Failure> {
+    pub fn new(url: &str, proxy: Option<Proxy>) -> Result<Self, Failure> {
         let wrong = || Failure::usage(t!("drill-url-wrong", url = url));
         let uri: Uri = url.parse().map_err(|_| wrong())?;
         if uri.host().is_none() || !matches!(uri.scheme_str(), Some("http" | "https")) {
             return Err(wrong());
         }
-        let connector = HttpsConnectorBuilder::new().with_tls_config(tls_of_visitors()?).https_or_http().enable_http1();
-        // Without idle connections, each request opens a new one.
-        let http = Client::builder(TokioExecutor::new()).pool_max_idle_per_host(0).build(connector.build());
-        Ok(Self { uri, http })
+
+        Ok(Self { url: url.parse().map_err(|_| wrong())?, http: WebClient::new(proxy)? })
     }
 
     /// Fails if the service gives no good answer now.
     pub async fn check(&self) -> Result<(), Failure> {
         self.request().await.map_err(|reason| {
-            let said = t!("drill-url-silent", url = self.uri.to_string(), reason = reason);
+            let said = t!("drill-url-silent", url = self.url.to_string(), reason = reason);
             Failure::new(said).remedy(t!("drill-url-silent-remedy"))
         })
     }
 
     /// Requests the address once. Fails with the reason if there is no good answer.
     async fn request(&self) -> Result<(), String> {
-        match tokio::time::timeout(REQUEST_TIMEOUT, self.http.get(self.uri.clone())).await {
-            Err(_) => Err(t!("drill-url-timeout", seconds = REQUEST_TIMEOUT.as_secs())),
-            Ok(Err(error)) => Err(first_cause(&error)),
+        let request = Request::new(Method::GET, self.url.clone());
+        let failed = |reason| Err(self.http.explain(&self.url, reason));
+
+        match tokio::time::timeout(REQUEST_TIMEOUT, self.http.send(request)).await {
+            Err(_) => failed(t!("drill-url-timeout", seconds = REQUEST_TIMEOUT.as_secs())),
+            Ok(Err(reason)) => Err(reason),
             Ok(Ok(answer)) if answer.status().as_u16() < 400 => Ok(()),
-            Ok(Ok(answer)) => Err(t!("drill-url-status", status = answer.status().as_u16())),
+            Ok(Ok(answer)) => failed(t!("drill-url-status", status = answer.status().as_u16())),
         }
     }
 
     /// Requests the address until the measurement ends.
     pub fn measure(self) -> Measurement {
         let answers = Arc::new(Mutex::new(Answers::new(Instant::now())));
-        let (url, noted) = (self.uri.to_string(), Arc::clone(&answers));
+        let (url, noted) = (self.url.to_string(), Arc::clone(&answers));
         let mut task = JoinSet::new();
         task.spawn(async move {
             let mut ticks = tokio::time::interval(INTERVAL);
@@ -104,21 +100,6 @@ impl Service {
         });
         Measurement { url, answers, _task: task }
     }
-}
-
-/// Returns the first cause of an error. The errors around it only name the library's steps.
-fn first_cause(error: &(dyn Error + 'static)) -> String {
-    error.source().map_or_else(|| verbund_errors::chain(error), first_cause)
-}
-
-/// Returns the TLS settings of a browser: any server with a certificate that this machine trusts.
-pub fn tls_of_visitors() -> Result<ClientConfig, Failure> {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let config = ClientConfig::builder_with_provider(provider).with_protocol_versions(rustls::DEFAULT_VERSIONS);
-    let config = config.map_err(|error| Failure::new(verbund_errors::chain(&error)))?;
-    Ok(config.with_root_certificates(roots).with_no_client_auth())
 }
 
 /// Requests that are being made. Dropping it ends them.
@@ -212,11 +193,27 @@ mod tests {
     #[test]
     fn only_web_addresses_are_accepted() {
         for url in ["kfz.example", "ftp://kfz.example", "https://", "", "/x", "https://a b"] {
-            assert!(Service::new(url).is_err(), "{url}");
+            assert!(Service::new(url, None).is_err(), "{url}");
         }
         for url in ["http://[::1]:8080/x?y=1", "https://kfz.example"] {
-            assert!(Service::new(url).is_ok(), "{url}");
+            assert!(Service::new(url, None).is_ok(), "{url}");
         }
+    }
+
+    #[tokio::test]
+    async fn service_is_requested_through_the_proxy() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let proxy = crate::web::proxy(&listener.local_addr().unwrap().to_string(), None, &[]).unwrap();
+        let service = Service::new("http://kfz.example/start", Some(proxy)).unwrap();
+
+        let answer = async {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            let mut request = [0; 1024];
+            let length = stream.read(&mut request).await.unwrap();
+            assert!(request[..length].starts_with(b"GET http://kfz.example/start HTTP/1.1"));
+            stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n").await.unwrap();
+        };
+        tokio::try_join!(service.check(), futures::FutureExt::map(answer, Ok)).unwrap();
     }
 
     #[tokio::test]
@@ -234,7 +231,7 @@ mod tests {
                 let _ = stream.write_all(answer.as_bytes()).await;
             }
         });
-        let service = Service::new(&url).unwrap();
+        let service = Service::new(&url, None).unwrap();
         service.check().await.unwrap();
         let measurement = service.clone().measure();
         while served.load(Ordering::SeqCst) < 8 {

@@ -10,6 +10,7 @@ use serde::Deserialize;
 use verbund_client::failure::Failure;
 use verbund_model::resource::Network;
 use verbund_model::view::Kind;
+use verbund_operations::web::{self, WebClient};
 use verbund_operations::{apply, document};
 use verbund_texts::t;
 
@@ -23,6 +24,8 @@ pub struct PortalConfig {
     pub(crate) clients: BTreeMap<String, ClientConfig>,
     #[serde(default)]
     pub(crate) events: Vec<EventConfig>,
+    /// The HTTP CONNECT proxy through which events are sent.
+    proxy: Option<ProxyConfig>,
     /// Requests per second of each client.
     #[serde(default = "default_rate")]
     pub(crate) rate: NonZeroU32,
@@ -73,6 +76,19 @@ pub struct EventConfig {
     pub reference: Option<String>,
 }
 
+#[derive(Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct ProxyConfig {
+    /// `host:port`.
+    address: String,
+    /// The file with `user:password`.
+    #[schemars(with = "Option<String>")]
+    credentials_file: Option<PathBuf>,
+    /// Hosts to reach directly: names, IP addresses, or domains that start with a dot.
+    #[serde(default)]
+    except: Vec<String>,
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum EventKind {
@@ -112,6 +128,15 @@ impl PortalConfig {
             }
         }
         Ok(Self { directory: apply::directory(path).to_owned(), ..config })
+    }
+
+    /// Returns the client that sends events. Fails if the settings of the proxy cannot be used.
+    pub(crate) fn web_client(&self) -> Result<WebClient, Failure> {
+        let proxy = self.proxy.as_ref().map(|proxy| {
+            let credentials = proxy.credentials_file.as_ref().map(|file| self.path(file));
+            web::proxy(&proxy.address, credentials, &proxy.except)
+        });
+        WebClient::new(proxy.transpose()?)
     }
 
     /// Resolves a path against the directory of this file.

@@ -2,6 +2,8 @@
 {{- $image := required "image is missing. Set it to the image of Verbund that the cluster's nodes can pull: --set image=REGISTRY/verbund:VERSION" .Values.image }}
 {{- $any := .Values.ipv6 | ternary "[::]" "0.0.0.0" }}
 {{- $desk := .Values.ipv6 | ternary "[$(%s)]:7440" "$(%s):7440" }}
+{{- /* "helm upgrade --reuse-values" does not add the defaults of new values. */}}
+{{- $proxy := .Values.proxy | default dict }}
 {{- range $name, $own := dict "verbund-agent" $image "verbund-agent-2" (.Values.secondImage | default $image) }}
 ---
 apiVersion: v1
@@ -100,6 +102,15 @@ spec:
         {{- if and $.Values.imagesTo $.Values.imagesLoginSecret }}
         - --images-login=/etc/verbund/images/.dockerconfigjson
         {{- end }}
+        {{- if $proxy.address }}
+        - {{ printf "--proxy-address=%s" $proxy.address | quote }}
+        {{- if $proxy.credentialsSecret }}
+        - --proxy-credentials-file=/etc/verbund/proxy/credentials
+        {{- end }}
+        {{- with $proxy.except }}
+        - {{ printf "--proxy-except=%s" (join "," .) | quote }}
+        {{- end }}
+        {{- end }}
         {{- if ne $.Values.logLevel "info" }}
         - --log-level={{ $.Values.logLevel }}
         {{- end }}
@@ -151,6 +162,11 @@ spec:
           mountPath: /etc/verbund/images
           readOnly: true
         {{- end }}
+        {{- if and $proxy.address $proxy.credentialsSecret }}
+        - name: proxy
+          mountPath: /etc/verbund/proxy
+          readOnly: true
+        {{- end }}
       volumes:
       - name: state
         emptyDir: {}
@@ -171,6 +187,12 @@ spec:
       - name: images
         secret:
           secretName: {{ $.Values.imagesLoginSecret | quote }}
+          defaultMode: 0440
+      {{- end }}
+      {{- if and $proxy.address $proxy.credentialsSecret }}
+      - name: proxy
+        secret:
+          secretName: {{ $proxy.credentialsSecret | quote }}
           defaultMode: 0440
       {{- end }}
 {{- end }}

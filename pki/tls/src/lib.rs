@@ -9,6 +9,7 @@
 //!   CONNECT proxy.
 //! - [`PeerConnections`]: byte streams to nodes. Either side may have dialled, so a site need not accept inbound connections.
 //! - [`may_call`]: which services a certificate may call, by its name.
+//! - [`web`]: the HTTP client for servers outside the federation, which uses the same proxy.
 //!
 //! **Never in this crate**: session resumption, tickets or 0-RTT, which would skip the check of certificates; a verifier
 //! without an expected name; creating keys or certificates (`verbund-keys`); knowledge of Raft, the replicated state or the
@@ -45,6 +46,7 @@ mod trust_error;
 mod verifier;
 mod verify;
 mod waiting;
+pub mod web;
 
 pub use acceptor::{Accepted, Acceptor, Listener};
 pub use address::{Address, AddressError};

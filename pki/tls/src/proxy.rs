@@ -41,17 +41,17 @@ impl ProxyAuth {
         Self { file: file.into() }
     }
 
-    async fn header(&self) -> Result<String, ProxyError> {
+    /// Returns `name:password`. Fails if the file cannot be read, or has another form.
+    pub(crate) fn read(&self) -> Result<String, ProxyError> {
         let error = |source| ProxyError::Secret { file: self.file.display().to_string(), source };
-        let file = tokio::fs::File::open(&self.file).await.map_err(error)?;
-        let mut secret = String::new();
-        let mut limited = file.take(MAX_SECRET as u64 + 1);
-        limited.read_to_string(&mut secret).await.map_err(error)?;
+        let file = std::fs::File::open(&self.file).map_err(error)?;
+        let secret = io::read_to_string(io::Read::take(file, MAX_SECRET as u64 + 1)).map_err(error)?;
+
         let line = secret.trim_end_matches(['\r', '\n']);
         if line.len() > MAX_SECRET || !line.contains(':') || line.contains(['\r', '\n']) {
             return Err(error(io::Error::other("the file must contain name:password in one line")));
         }
-        Ok(format!("Proxy-Authorization: Basic {}\r\n", STANDARD.encode(line)))
+        Ok(line.to_owned())
     }
 }
 
@@ -102,7 +102,7 @@ impl Proxy {
     /// Opens a tunnel to `target` over `stream`, a connection to the proxy. The proxy resolves the name.
     pub(crate) async fn tunnel(&self, stream: &mut TcpStream, target: &Address) -> Result<(), ProxyError> {
         let auth = match &self.auth {
-            Some(auth) => auth.header().await?,
+            Some(auth) => format!("Proxy-Authorization: Basic {}\r\n", STANDARD.encode(auth.read()?)),
             None => String::new(),
         };
         let request = format!("CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n{auth}\r\n");

@@ -7,9 +7,10 @@ use std::time::Duration;
 
 use http::header::{AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, LOCATION};
 use http::{HeaderValue, Method, Request, StatusCode, Uri};
-use http_body_util::{BodyExt as _, Limited};
+use http_body_util::Limited;
 use serde_json::Value;
 use tokio::sync::Semaphore;
+use verbund_tls::Proxy;
 
 use super::login::{self, Login};
 use super::reference::Reference;
@@ -57,6 +58,12 @@ impl SiteRegistry {
         Reference::read(&format!("{place}/x")).filter(|example| example.registry == host).ok_or_else(wrong)?;
         let (host, path, turns) = (host.to_owned(), path.to_owned(), Arc::new(Semaphore::new(MAX_COPIES)));
         Ok(Self { host, path, login: login.map(Path::to_owned), turns })
+    }
+
+    /// Adds this registry to the hosts that are reached without the proxy.
+    pub fn bypass(&self, proxy: &mut Proxy) {
+        let uri = self.host.parse::<Uri>().unwrap_or_default();
+        proxy.except.extend(uri.host().map(|host| host.trim_matches(['[', ']']).to_owned()));
     }
 
     /// Fails if the login cannot be read, or is not for this registry.
@@ -226,7 +233,7 @@ impl Repository<'_> {
         let is_registry = location::is_same_server(&place, &self.address("")?);
         // A source must not fill the registry.
         let blob = Limited::new(blob.body, usize::try_from(size).unwrap_or(usize::MAX));
-        let mut request = Request::new(blob.boxed_unsync());
+        let mut request = Request::new(reqwest::Body::wrap(blob));
         let headers = request.headers_mut();
         set(headers, AUTHORIZATION, self.authorization.as_ref().filter(|_| is_registry));
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/octet-stream"));

@@ -55,9 +55,14 @@ pub struct Https {
 
 impl Https {
     pub async fn start() -> Self {
+        Self::start_as("127.0.0.1").await
+    }
+
+    /// Like [`Self::start`], with a certificate for `name`.
+    pub async fn start_as(name: &str) -> Self {
         use rustls::pki_types::{CertificateDer, pem::PemObject as _};
         let folder = tempfile::tempdir().unwrap();
-        let (certificate, key) = crate::registry::certificate(folder.path(), "127.0.0.1");
+        let (certificate, key) = crate::registry::certificate(folder.path(), name);
         let chain = CertificateDer::pem_file_iter(certificate).unwrap().collect::<Result<_, _>>().unwrap();
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let config = rustls::ServerConfig::builder_with_provider(provider);

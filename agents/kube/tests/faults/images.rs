@@ -15,12 +15,12 @@ use crate::https::{Https, Says};
 use crate::registry::{DebiansRegistry, PASSWORD};
 use crate::scripted::{Answer, Scripted, driver_to, driver_with, list, name};
 
-fn question(image: &str) -> ImageQuestion {
+pub fn question(image: &str) -> ImageQuestion {
     ImageQuestion { image: image.to_owned(), pull_secrets: Vec::new(), service_account: "default".to_owned() }
 }
 
 /// A cluster with nodes of two architectures.
-fn cluster() -> Scripted {
+pub fn cluster() -> Scripted {
     let server = Scripted::default();
     let node = |architecture: &str| json!({ "status": { "nodeInfo": { "architecture": architecture } } });
     server.says_always("GET", "/api/v1/nodes", list(&[node("amd64"), node("arm64")]));
@@ -36,11 +36,11 @@ fn with_secret(server: &Scripted, secret: &str, registry: &str) {
 }
 
 fn driver(server: &Scripted, ca: &Path) -> KubeDriver {
-    driver_with(server, Some(Arc::new(Registries::new(Some(ca)).unwrap())))
+    driver_with(server, Some(Arc::new(Registries::new(Some(ca), None).unwrap())))
 }
 
 /// Returns the answer that an agent gets.
-async fn answer(driver: &KubeDriver, question: &ImageQuestion) -> Result<ImageConfig, String> {
+pub async fn answer(driver: &KubeDriver, question: &ImageQuestion) -> Result<ImageConfig, String> {
     until_known(driver, question, |questions| driver.images(&name("register"), questions)).await
 }
 
@@ -126,7 +126,13 @@ async fn password_comes_from_the_pull_secret_of_pod_or_account() {
     }
 }
 
-const IMAGE: &str = "/v2/a/manifests/1";
+pub const IMAGE: &str = "/v2/a/manifests/1";
+
+/// Lets the server have the image `a:1`, which starts `program`.
+pub fn serve_image(https: &Https, program: &str) {
+    https.says(IMAGE, Says::Json(manifest(&runs(program))));
+    https.says(&blob(&runs(program)), Says::Json(runs(program)));
+}
 
 fn manifest(config: &Value) -> Value {
     json!({ "config": { "digest": crate::https::digest(config) } })
@@ -260,10 +266,10 @@ async fn ca_file_without_certificates_is_refused() {
     let file = folder.path().join("ca.pem");
     for content in ["", "-----BEGIN CERTIFICATE-----\neA==\n-----END CERTIFICATE-----\n"] {
         std::fs::write(&file, content).unwrap();
-        assert!(Registries::new(Some(&file)).unwrap_err().to_string().contains("ca.pem"));
+        assert!(Registries::new(Some(&file), None).unwrap_err().to_string().contains("ca.pem"));
     }
     std::fs::write(&file, [0x30, 0x82]).unwrap();
-    assert!(Registries::new(Some(&file)).unwrap_err().to_string().contains("openssl x509 -inform DER"));
+    assert!(Registries::new(Some(&file), None).unwrap_err().to_string().contains("openssl x509 -inform DER"));
 }
 
 /// Writes the login for a registry into a Docker configuration file.
@@ -280,7 +286,7 @@ fn copier(folder: &Path, authorities: [PathBuf; 2], to: &DebiansRegistry, passwo
     std::fs::write(&both, authorities.map(|file| std::fs::read_to_string(file).unwrap()).concat()).unwrap();
     let login = login(folder, &to.host(), password);
     let to = SiteRegistry::new(&format!("{}/verbund", to.host()), Some(&login)).unwrap();
-    driver_to(&cluster(), Some(Arc::new(Registries::new(Some(&both)).unwrap())), Some(to))
+    driver_to(&cluster(), Some(Arc::new(Registries::new(Some(&both), None).unwrap())), Some(to))
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -28,7 +28,7 @@ pub async fn starts_pods_without_the_first_registry(testbed: &Testbed, site: &Si
         site.trust_registry(&registry.host(), &authorities)?;
     }
     let options = Options {
-        registries: Some(Arc::new(Registries::new(Some(&authorities))?)),
+        registries: Some(Arc::new(Registries::new(Some(&authorities), None)?)),
         images_to: Some(SiteRegistry::new(&own.host(), None)?),
         ..Options::default()
     };

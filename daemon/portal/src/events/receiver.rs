@@ -7,16 +7,12 @@ use aws_lc_rs::hmac;
 use data_encoding::BASE64;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, RETRY_AFTER, USER_AGENT};
 use http::{HeaderValue, Request, StatusCode, Uri};
-use http_body_util::{BodyExt as _, Full, Limited};
-use hyper::body::Bytes;
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::TokioExecutor;
+use http_body_util::{BodyExt as _, Limited};
+use reqwest::Url;
 use serde_json::Value;
 use verbund_client::failure::Failure;
 use verbund_model::resource::Millis;
-use verbund_operations::outage::tls_of_visitors;
+use verbund_operations::web::WebClient;
 use verbund_texts::t;
 
 use crate::config::{EventConfig, PortalConfig};
@@ -38,8 +34,8 @@ pub enum Outcome {
 }
 
 pub struct Receiver {
-    http: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
-    url: Uri,
+    http: WebClient,
+    url: Url,
     key: Option<hmac::Key>,
     authorization: Option<HeaderValue>,
 }
@@ -61,30 +57,28 @@ impl Receiver {
         if key.is_none() && settings.template.is_none() {
             return Err(Failure::new(t!("portal-unsigned", client = settings.client.as_str())));
         }
-        let connector =
-            HttpsConnectorBuilder::new().with_tls_config(tls_of_visitors()?).https_or_http().enable_http1().build();
-        // A connection that the receiver has closed in the meantime would count as a failure.
-        let http = Client::builder(TokioExecutor::new()).pool_max_idle_per_host(0).build(connector);
+
+        let http = config.web_client()?;
         Ok(Self { http, url, key: key.transpose()?, authorization: authorization.transpose()? })
     }
 
     /// Returns what logs may show of the URL. Its path may contain a secret.
     pub fn host(&self) -> &str {
-        self.url.host().unwrap_or_default()
+        self.url.host_str().unwrap_or_default()
     }
 
     pub async fn post(&self, id: &str, media_type: &str, body: &Value) -> Outcome {
         let away = |reason| Outcome::Failed { reason, is_away: true, pause: 0 };
         match tokio::time::timeout(TIMEOUT, self.exchange(id, media_type, body.to_string())).await {
             Ok(outcome) => outcome.unwrap_or_else(|failure| away(failure.problem().to_owned())),
-            Err(_) => away(t!("client-deadline", seconds = TIMEOUT.as_secs())),
+            Err(_) => away(self.http.explain(&self.url, t!("client-deadline", seconds = TIMEOUT.as_secs()))),
         }
     }
 
     async fn exchange(&self, id: &str, media_type: &str, body: String) -> Result<Outcome, Failure> {
         let seconds = verbund_client::now() / 1000;
         let mut request =
-            Request::post(&self.url).header(CONTENT_TYPE, media_type).header(USER_AGENT, "verbund-portal");
+            Request::post(self.url.as_str()).header(CONTENT_TYPE, media_type).header(USER_AGENT, "verbund-portal");
         request = request.header("webhook-id", id).header("webhook-timestamp", seconds);
         if let Some(key) = &self.key {
             request = request.header("webhook-signature", signature(key, id, seconds, &body));
@@ -92,7 +86,9 @@ impl Receiver {
         if let Some(authorization) = &self.authorization {
             request = request.header(AUTHORIZATION, authorization);
         }
-        let (head, answer) = self.http.request(request.body(body.into())?).await?.into_parts();
+
+        let answer = self.http.send(request.body(body)?.try_into()?).await.map_err(Failure::new)?;
+        let (head, answer) = http::Response::from(answer).into_parts();
         Ok(match head.status {
             status if status.is_success() => {
                 let answer =
@@ -111,12 +107,12 @@ impl Receiver {
 }
 
 /// Parses a receiver's URL. Events contain credentials, so plain HTTP must stay on this machine.
-fn url(text: &str) -> Option<Uri> {
+fn url(text: &str) -> Option<Url> {
     let url: Uri = text.parse().ok()?;
     let host = url.host()?.trim_matches(['[', ']']);
     let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
     let is_safe = url.scheme_str() == Some("https") || (url.scheme_str() == Some("http") && is_local);
-    (is_safe && !url.authority()?.as_str().contains('@')).then_some(url)
+    (is_safe && !url.authority()?.as_str().contains('@')).then(|| text.parse().ok())?
 }
 
 /// Parses a key of 24 to 64 bytes in Base64, with or without the prefix `whsec_`.
@@ -139,7 +135,34 @@ fn pause(text: &str) -> Option<Millis> {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+
     use super::*;
+
+    #[tokio::test]
+    async fn refusal_of_the_proxy_names_it_and_hides_the_path() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap().to_string();
+        let events = json!([{ "client": "desk", "url": "https://desk.example/geheim", "kinds": [], "template": "t" }]);
+        let config = json!({ "listen": [], "clients": {}, "events": events, "proxy": { "address": address } });
+        let config: PortalConfig = serde_json::from_value(config).unwrap();
+        let receiver = Receiver::new(&config.events[0], &config).unwrap();
+
+        let proxy = tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            let mut request = [0; 1024];
+            let length = stream.read(&mut request).await.unwrap();
+            stream.write_all(b"HTTP/1.1 403 Forbidden\r\n\r\n").await.unwrap();
+            request[..length].to_vec()
+        });
+        let Outcome::Failed { reason, .. } = receiver.post("1", "application/json", &json!({})).await else {
+            panic!("the event counts as delivered");
+        };
+
+        assert!(reason.contains(&address) && !reason.contains("geheim"), "{reason}");
+        assert!(proxy.await.unwrap().starts_with(b"CONNECT desk.example:443 "));
+    }
 
     #[test]
     fn plain_http_is_allowed_only_on_loopback() {

@@ -53,6 +53,12 @@ pub struct AgentRun {
     pub images_to: Option<String>,
     #[arg(long, value_name = "FILE", requires = "images_to")]
     pub images_login: Option<PathBuf>,
+    #[arg(long, value_name = "HOST:PORT")]
+    pub proxy_address: Option<String>,
+    #[arg(long, value_name = "FILE", requires = "proxy_address")]
+    pub proxy_credentials_file: Option<PathBuf>,
+    #[arg(long, value_name = "HOST", value_delimiter = ',', requires = "proxy_address")]
+    pub proxy_except: Vec<String>,
     #[arg(long, value_name = "ADDRESS")]
     pub metrics_listen: Option<SocketAddr>,
     #[arg(long, value_name = "LEVEL", env = "VERBUND_LOG_LEVEL", hide_env = true, default_value = "info")]

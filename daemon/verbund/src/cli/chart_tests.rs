@@ -69,6 +69,7 @@ fn chart_values_become_valid_agent_options() {
     let objects = rendered(
         "image=r.example/verbund:2,secondImage=r.example/verbund:1,guardImage=r.example/guard:1,guardImagePresent=true,\
          openshift=true,ipv6=true,registryCaConfigMap=authorities,imagesTo=r.example/verbund,imagesLoginSecret=login,\
+         proxy.address=proxy.example:3128,proxy.credentialsSecret=proxy,proxy.except={a.example,.b.example},\
          logLevel=debug,logFormat=json",
     )
     .unwrap();
@@ -83,7 +84,9 @@ fn chart_values_become_valid_agent_options() {
     assert!(one.guard_image_present && one.guard_user.0.is_none() && first["securityContext"]["runAsUser"].is_null());
     let mounts = first["containers"][0]["volumeMounts"].as_array().unwrap();
     assert_eq!(one.images_to.as_deref(), Some("r.example/verbund"));
-    for file in [one.registry_ca.unwrap(), one.images_login.unwrap()] {
+    assert_eq!(one.proxy_address.as_deref(), Some("proxy.example:3128"));
+    assert_eq!(one.proxy_except, ["a.example", ".b.example"]);
+    for file in [one.registry_ca.unwrap(), one.images_login.unwrap(), one.proxy_credentials_file.unwrap()] {
         let is_mounted = |mount: &Value| file.parent() == mount["mountPath"].as_str().map(std::path::Path::new);
         assert!(mounts.iter().any(is_mounted), "{}", file.display());
     }

@@ -170,6 +170,10 @@ pub struct Drill {
     pub report: Option<PathBuf>,
     #[arg(long, value_name = "URL")]
     pub url: Option<String>,
+    #[arg(long, value_name = "HOST:PORT", requires = "url")]
+    pub proxy_address: Option<String>,
+    #[arg(long, value_name = "FILE", requires = "proxy_address")]
+    pub proxy_credentials_file: Option<PathBuf>,
     #[arg(long)]
     pub failback: bool,
     #[command(flatten)]

@@ -16,7 +16,7 @@ use verbund_agent_kube::{Election, KubeDriver, Registries, SiteRegistry};
 use verbund_agent_simulated::{Shape, Simulated};
 use verbund_config::Log;
 use verbund_keys::{Asking, Signer};
-use verbund_operations::cluster;
+use verbund_operations::{cluster, web};
 use verbund_serve::stop_signal;
 use verbund_tls::Dialer;
 
@@ -72,9 +72,9 @@ async fn serve(app: &App, options: &AgentRun) -> Result<Exit, Failure> {
     if let Some(election) = &election {
         election.take_over().await?;
     }
-    let registries = Some(Arc::new(Registries::new(options.registry_ca.as_deref()).map_err(failed)?));
     let images_to = options.images_to.as_deref().map(|to| SiteRegistry::new(to, options.images_login.as_deref()));
     let images_to = images_to.transpose().map_err(failed)?;
+    let registries = Some(Arc::new(registries(options, images_to.as_ref())?));
     // The login is read again for each image, so the agent can start without it.
     if let Some(registry) = &images_to
         && let Err(error) = registry.check_login().await
@@ -85,6 +85,17 @@ async fn serve(app: &App, options: &AgentRun) -> Result<Exit, Failure> {
         verbund_agent_kube::Options { registries, images_to, ..verbund_agent_kube::Options::default() };
     let driver = KubeDriver::start(client, driver_options);
     run_agent(options, &folder, enrolment, signer, Arc::new(driver), election).await
+}
+
+/// Returns the client for registries. It reaches the registry of the site without the proxy.
+fn registries(options: &AgentRun, of_site: Option<&SiteRegistry>) -> Result<Registries, Failure> {
+    let proxy = |address| web::proxy(address, options.proxy_credentials_file.clone(), &options.proxy_except);
+    let mut proxy = options.proxy_address.as_deref().map(proxy).transpose()?;
+    if let (Some(proxy), Some(registry)) = (&mut proxy, of_site) {
+        registry.bypass(proxy);
+    }
+
+    Registries::new(options.registry_ca.as_deref(), proxy).map_err(failed)
 }
 
 /// Returns a name that no other agent of the cluster has: the host name, which is the pod's name in Kubernetes, and a random

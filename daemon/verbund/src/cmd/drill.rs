@@ -7,10 +7,10 @@ use verbund_model::Command;
 use verbund_model::resource::{Placement, Workload};
 use verbund_operations::drill::{Report, predicted};
 use verbund_operations::outage::{LAST_WAIT, Service};
-use verbund_operations::placing;
 use verbund_operations::progress::each_state;
 use verbund_operations::silence::Silences;
 use verbund_operations::volumes::Without;
+use verbund_operations::{placing, web};
 use verbund_view::drills::table;
 
 use super::{moves, volumes};
@@ -23,7 +23,9 @@ use crate::{files, t};
 
 pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     let client = app.client()?;
-    let service = args.url.as_deref().map(Service::new).transpose()?;
+    let proxy = args.proxy_address.as_deref().map(|at| web::proxy(at, args.proxy_credentials_file.clone(), &[]));
+    let proxy = proxy.transpose()?;
+    let service = args.url.as_deref().map(|url| Service::new(url, proxy)).transpose()?;
     if let Some(service) = &service {
         service.check().await?;
     }
