@@ -19,6 +19,7 @@
 pub mod desired;
 pub mod names;
 pub mod quantity;
+pub mod registry;
 pub mod settings;
 
 pub mod facts;

@@ -7,11 +7,11 @@ use std::time::Duration;
 use serde_json::Value;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
+use verbund_agent_core::registry::login::{self, Login};
 use verbund_agent_core::{Answers, ImageConfig, ImageQuestion, answers};
 use verbund_model::WorkloadName;
 
 use crate::api::{As, Server};
-use crate::registry::login::{self, Login};
 use crate::registry::{Registries, RegistryError, SiteRegistry};
 use crate::watches::Watched;
 

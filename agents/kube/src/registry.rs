@@ -11,9 +11,8 @@
 mod copy;
 mod digest;
 mod location;
-pub mod login;
+mod manifests;
 mod platform;
-mod reference;
 mod repository;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,13 +32,15 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use serde_json::Value;
 use verbund_agent_core::ImageConfig;
+use verbund_agent_core::registry::Reference;
+use verbund_agent_core::registry::login::{self, Login};
 use verbund_tls::Proxy;
 use verbund_tls::web::{self, WebError};
 
 use crate::address;
 pub use copy::{SiteRegistry, SiteRegistryError};
-use login::Login;
-use reference::Reference;
+use location::Authorizations;
+use manifests::Manifests;
 use repository::{Document, Repository};
 
 /// Limit for one request, including its redirects.
@@ -100,6 +101,7 @@ pub struct Registries {
     proxy: Option<Proxy>,
     /// Configurations by their digest.
     configs: Mutex<BTreeMap<String, PlatformConfig>>,
+    manifests: Manifests,
 }
 
 impl RegistryError {
@@ -137,7 +139,12 @@ impl Registries {
         }
 
         let http = web::client(roots, proxy.as_ref())?.dns_resolver(HostAddresses).connect_timeout(REQUEST_TIMEOUT);
-        Ok(Self { http: http.build().map_err(WebError::from)?, proxy, configs: Mutex::default() })
+        Ok(Self {
+            http: http.build().map_err(WebError::from)?,
+            proxy,
+            configs: Mutex::default(),
+            manifests: Manifests::default(),
+        })
     }
 
     /// Returns the configuration of an image for nodes of one of these architectures. Uses the logins that match the image.
@@ -154,7 +161,7 @@ impl Registries {
             return Ok(self.config_of(&mut repository, &manifest).await?.said);
         };
         for digest in platform::fitting(index, architectures) {
-            let manifest = repository.read("manifests", digest).await?.json()?;
+            let manifest = repository.manifest(digest).await?.json()?;
             let config = self.config_of(&mut repository, &manifest).await?;
             // If the index does not name the platform, check the one in the configuration.
             if platform::fits(&config.os, &config.architecture, architectures) {
@@ -173,7 +180,7 @@ impl Registries {
         let mut last = RegistryError::Name;
         for login in tries {
             let mut repository = Repository::new(self, reference.clone(), login);
-            match repository.read("manifests", reference.version()).await {
+            match repository.manifest(reference.version()).await {
                 Ok(manifest) => return Ok((repository, manifest)),
                 // Another login may work.
                 Err(error @ RegistryError::Refused { .. }) => last = error,
@@ -228,25 +235,23 @@ impl Registries {
         asked.await.map_err(|_| self.unreachable(&request.uri.to_string(), late()))?
     }
 
-    /// Sends a request and follows redirects. The password is only sent to the first server.
+    /// Sends a request and follows redirects. Each server only gets its own authorization.
     async fn send(&self, request: &Asked) -> Result<Arriving, RegistryError> {
-        let Asked { method, mut uri, mut headers, content } = request.clone();
+        let Asked { method, mut uri, headers, authorizations, content } = request.clone();
         for _ in 0..MAX_REDIRECTS {
             let mut request = Request::new(Body::from(content.clone()));
             *request.method_mut() = method.clone();
             *request.uri_mut() = uri.clone();
             request.headers_mut().clone_from(&headers);
+            request.headers_mut().extend(authorizations.of(&uri).map(|value| (AUTHORIZATION, value.clone())));
+
             let answer = self.exchange(request).await?;
             let next = answer.headers.get(LOCATION).filter(|_| answer.status.is_redirection());
             let Some(next) = next else { return Ok(answer) };
             let next = next.to_str();
             let next = next.map_err(|why| RegistryError::Answer { host: answer.host.clone(), why: why.to_string() })?;
             let next = location::resolve(&uri, next);
-            let next: Uri = next.parse().map_err(|_| RegistryError::Address(next.clone()))?;
-            if !location::is_same_server(&next, &uri) {
-                headers.remove(AUTHORIZATION);
-            }
-            uri = next;
+            uri = next.parse().map_err(|_| RegistryError::Address(next.clone()))?;
         }
         Err(RegistryError::Unreachable { host: uri.to_string(), why: "too many redirects".to_owned() })
     }
@@ -254,18 +259,19 @@ impl Registries {
     /// Sends one request, unless its address cannot belong to a registry.
     async fn exchange(&self, request: Request<Body>) -> Result<Arriving, RegistryError> {
         // Check the parsed URL, because the client connects to that.
-        let wrong = RegistryError::Address(request.uri().to_string());
+        let uri = request.uri().clone();
+        let wrong = || RegistryError::Address(uri.to_string());
         let is_allowed = |request: &reqwest::Request| {
             request.url().scheme() == "https" && request.url().host_str().is_some_and(address::is_host_name)
         };
-        let request = reqwest::Request::try_from(request).ok().filter(is_allowed).ok_or(wrong)?;
+        let request = reqwest::Request::try_from(request).ok().filter(is_allowed).ok_or_else(wrong)?;
 
         let url = request.url().clone();
         let host = url.host_str().unwrap_or_default().to_owned();
         match self.http.execute(request).await {
             Ok(answer) => {
                 let (parts, body) = http::Response::from(answer).into_parts();
-                Ok(Arriving { status: parts.status, headers: parts.headers, body, host })
+                Ok(Arriving { status: parts.status, headers: parts.headers, body, host, uri })
             }
             // The URL may contain a signature.
             Err(error) => Err(self.unreachable(url.as_str(), crate::error::chain(&error.without_url()))),
@@ -305,6 +311,7 @@ struct Asked {
     method: Method,
     uri: Uri,
     headers: HeaderMap,
+    authorizations: Authorizations,
     content: Bytes,
 }
 
@@ -314,13 +321,15 @@ struct Arriving {
     headers: HeaderMap,
     body: Body,
     host: String,
+    /// The address that answered, after all redirects.
+    uri: Uri,
 }
 
 impl Arriving {
     async fn whole(self) -> Result<Answer, RegistryError> {
-        let Self { status, headers, body, host } = self;
+        let Self { status, headers, body, host, uri } = self;
         match Limited::new(body, MAX_ANSWER).collect().await {
-            Ok(body) => Ok(Answer { status, headers, body: body.to_bytes(), host }),
+            Ok(body) => Ok(Answer { status, headers, body: body.to_bytes(), host, uri }),
             Err(error) => Err(RegistryError::Answer { host, why: crate::error::chain(&*error) }),
         }
     }
@@ -331,4 +340,5 @@ struct Answer {
     headers: HeaderMap,
     body: Bytes,
     host: String,
+    uri: Uri,
 }

@@ -47,10 +47,12 @@ pub fn target() -> Target {
         network: Network::Internet,
         servers: [(name("ns.dvc.example"), [IpAddr::from([192, 0, 2, 53])].into())].into(),
         updates: None,
+        acme_aliases: [(name("fach.dvc.example"), name("fach.acme.example"))].into(),
     });
     let questions = [
         ("fach.dvc.example.", RecordType::AAAA),
         ("ns.dvc.example.", RecordType::ANY),
+        ("_acme-challenge.fach.dvc.example.", RecordType::TXT),
         ("dvc.example.", RecordType::NS),
         ("dvc.example.", RecordType::SOA),
     ];

@@ -14,7 +14,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use verbund_keys::FileError;
-use verbund_model::HostName;
+use verbund_model::DnsName;
 use verbund_texts::t;
 use zeroize::Zeroizing;
 
@@ -33,7 +33,7 @@ pub enum UpdateAlgorithm {
 /// A key that signs updates for a name server (RFC 8945).
 #[derive(Clone)]
 pub struct UpdateKey {
-    pub name: HostName,
+    pub name: DnsName,
     pub algorithm: UpdateAlgorithm,
     secret: Zeroizing<Vec<u8>>,
 }
@@ -67,7 +67,7 @@ enum Fault {
     Name(usize),
     Algorithm(usize),
     Secret(usize),
-    Twice(HostName),
+    Twice(DnsName),
 }
 
 impl UpdateKeyError {

@@ -8,11 +8,19 @@ use hickory_proto::rr::rdata::{A, AAAA};
 use hickory_proto::rr::{Name, RData};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
-use verbund_model::HostName;
+use verbund_model::{DnsName, HostName};
 
 pub fn name(host: &HostName) -> Name {
-    // Every `HostName` is a valid DNS name.
-    Name::from_labels(host.as_str().split('.').map(str::as_bytes)).unwrap_or_default()
+    labels(host.as_str())
+}
+
+pub fn dns_name(name: &DnsName) -> Name {
+    labels(name.as_str())
+}
+
+fn labels(text: &str) -> Name {
+    // Every `HostName` and `DnsName` is a valid name.
+    Name::from_labels(text.split('.').map(str::as_bytes)).unwrap_or_default()
 }
 
 pub const fn address_data(address: IpAddr) -> RData {

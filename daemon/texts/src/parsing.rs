@@ -29,6 +29,11 @@ const MESSAGES: &[(&str, &str)] = &[
         "\"{}\" is not a DNS name such as fach.example: {}",
         "„{0}“ ist kein DNS-Name wie fach.example. Erlaubt sind a-z, 0-9, '-' und Punkte zwischen den Teilen, ohne Punkt am Ende",
     ),
+    // `verbund_model::id::DnsNameError`.
+    (
+        "\"{}\" is not a DNS name: {}",
+        "„{0}“ ist kein DNS-Name. Erlaubt sind a-z, 0-9, '-', '_' und Punkte zwischen den Teilen, ohne Punkt am Ende",
+    ),
     ("invalid IP address syntax", "das ist keine IP-Adresse"),
     // The errors of `verbund_model::catalogue` and `verbund_model::local`.
     (

@@ -69,7 +69,7 @@ pub use repeats::Repeats;
 pub use revocation::{RevocationError, RevocationList};
 pub use service::{Service, may_call};
 pub use socket::prepare;
-pub use tcp::connect;
+pub use tcp::{connect, connect_to_any};
 pub use trust::{Applied, BundleError, Closed, Trust};
 pub use trust_error::TrustError;
 pub use verifier::Expected;

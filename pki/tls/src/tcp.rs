@@ -19,10 +19,12 @@ pub(crate) const STAGGER: Duration = Duration::from_millis(250);
 /// take minutes.
 pub async fn connect(address: &Address) -> Result<TcpStream, AttemptError> {
     let resolved = tokio::net::lookup_host((address.host(), address.port())).await.map_err(AttemptError::Resolve)?;
-    to_any(alternating(resolved.collect())).await
+    connect_to_any(resolved.collect()).await
 }
 
-async fn to_any(resolved: Vec<SocketAddr>) -> Result<TcpStream, AttemptError> {
+/// Like [`connect`], for a name that is resolved already.
+pub async fn connect_to_any(resolved: Vec<SocketAddr>) -> Result<TcpStream, AttemptError> {
+    let resolved = alternating(resolved);
     let connected = race(resolved, STAGGER, TcpStream::connect).await.map_err(|mut errors| match errors.pop() {
         Some(last) => AttemptError::Connect(last),
         None => AttemptError::Resolve(io::ErrorKind::NotFound.into()),
@@ -73,9 +75,9 @@ mod tests {
         let works = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let works = works.local_addr().unwrap();
         // Control: without the other address, there is no connection.
-        let alone = tokio::time::timeout(STAGGER, to_any(vec![silent])).await;
+        let alone = tokio::time::timeout(STAGGER, connect_to_any(vec![silent])).await;
         assert!(alone.is_err(), "{alone:?}");
-        let connected = tokio::time::timeout(Duration::from_secs(20), to_any(vec![silent, works])).await;
+        let connected = tokio::time::timeout(Duration::from_secs(20), connect_to_any(vec![silent, works])).await;
         assert_eq!(connected.unwrap().unwrap().peer_addr().unwrap(), works);
     }
 

@@ -4,9 +4,9 @@
 //! the command's format is switched on, builds that know the command must give exactly the same answer.
 
 use verbund_identity::{Statement, StatementError};
-use verbund_model::Command;
 use verbund_model::resource::Action;
 use verbund_model::view::Kind;
+use verbund_model::{Command, WrittenResource};
 
 use crate::state::State;
 
@@ -22,7 +22,7 @@ use crate::state::State;
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
-/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs |
+/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys |
 pub const FORMAT: u32 = 7;
 /// From this format on, statements do not count time without a quorum as available.
 pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;
@@ -56,7 +56,7 @@ pub const fn may_follow(current: u32, format: u32) -> bool {
 
 /// Returns the format that introduced a command.
 #[must_use]
-pub const fn format_of(command: &Command) -> u32 {
+pub fn format_of(command: &Command) -> u32 {
     match command {
         Command::SignDirective { .. }
         | Command::WithdrawApproval { .. }
@@ -65,6 +65,7 @@ pub const fn format_of(command: &Command) -> u32 {
         | Command::UpdateOrganisation { .. }
         | Command::SetOrganisationRoles { .. }
         | Command::Propose { action: Action::IssueDirective { .. } | Action::HandOverWorkload { .. } } => 3,
+        Command::Apply { resource: WrittenResource::Zone(zone) } if zone.needs_format_7() => 7,
         Command::Apply { resource } => written_from(resource.kind()),
         Command::Delete { kind, .. } => written_from(*kind),
         Command::ReviewEvidence { .. } | Command::EndException { .. } => 4,

@@ -133,6 +133,8 @@ pub const MAX_TTL: u32 = 60;
 pub const MAX_ZONES: u64 = 20_000;
 /// Name servers of a zone.
 pub const MAX_NAME_SERVERS: u64 = 13;
+/// ACME aliases of one zone.
+pub const MAX_ACME_ALIASES: u64 = 256;
 /// Clusters with addresses.
 pub const MAX_CLUSTER_ADDRESSES: u64 = 100_000;
 /// Announced absences of nodes.

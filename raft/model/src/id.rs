@@ -1,11 +1,13 @@
 //! Ids and names. Each has exactly one text form, and parsing rejects all others.
 
+mod dns;
 mod hash;
 mod host;
 mod key;
 mod name;
 mod node;
 
+pub use dns::{DnsName, DnsNameError};
 pub use hash::{FederationId, Hash, HashError, KeyId};
 pub use host::{HostError, HostName};
 pub use key::ResourceKey;

@@ -24,9 +24,9 @@ mod written;
 pub use command::Command;
 pub use document::Document;
 pub use id::{
-    CatalogueName, ClusterName, EvidenceName, ExceptionName, FederationId, FindingName, Hash, HostName, KeyId, NodeId,
-    OrgName, PlanName, PolicyName, SecretName, SiteName, SuspensionName, TaskName, TicketName, UnitName, UserId,
-    WorkloadName,
+    CatalogueName, ClusterName, DnsName, EvidenceName, ExceptionName, FederationId, FindingName, Hash, HostName, KeyId,
+    NodeId, OrgName, PlanName, PolicyName, SecretName, SiteName, SuspensionName, TaskName, TicketName, UnitName,
+    UserId, WorkloadName,
 };
 pub use key::{Algorithm, PublicKey};
 pub use outcome::{Accepted, Outcome, Refusal};

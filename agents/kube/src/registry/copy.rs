@@ -10,10 +10,10 @@ use http::{HeaderValue, Method, Request, StatusCode, Uri};
 use http_body_util::Limited;
 use serde_json::Value;
 use tokio::sync::Semaphore;
+use verbund_agent_core::registry::Reference;
+use verbund_agent_core::registry::login::{self, Login};
 use verbund_tls::Proxy;
 
-use super::login::{self, Login};
-use super::reference::Reference;
 use super::repository::{Document, Repository, set};
 use super::{Arriving, Registries, RegistryError, digest, location};
 
@@ -149,7 +149,7 @@ impl Copying<'_> {
             let manifest = manifest.json()?;
             for child in manifest["manifests"].as_array().into_iter().flatten() {
                 let digest = self.digest(child)?;
-                let child = self.from.read("manifests", digest).await?;
+                let child = self.from.manifest(digest).await?;
                 size += child.content.len();
                 if size > MAX_MANIFESTS {
                     return Err(self.from.unusable(&format!("the manifests have more than {MAX_MANIFESTS} bytes")));
@@ -181,7 +181,7 @@ impl Copying<'_> {
     /// Copies signatures and other documents about a manifest.
     async fn referrers(&mut self, digest: &str) -> Result<(), RegistryError> {
         let name = digest.replace(':', "-");
-        if let Some(list) = self.from.find("referrers", digest).await? {
+        if let Some(list) = self.from.referrers(digest).await? {
             self.content(&list).await?;
             if list.json()?["manifests"].as_array().is_some_and(|list| !list.is_empty()) {
                 self.put(&list, &name).await?;
@@ -189,7 +189,7 @@ impl Copying<'_> {
         }
         for suffix in SUFFIXES {
             let tag = format!("{name}{suffix}");
-            if let Some(document) = self.from.find("manifests", &tag).await? {
+            if let Some(document) = self.from.tagged(&tag).await? {
                 self.content(&document).await?;
                 self.put(&document, &tag).await?;
             }
@@ -230,12 +230,11 @@ impl Copying<'_> {
 impl Repository<'_> {
     /// Sends a blob to the place that the registry named for it. The registry checks the digest.
     async fn send(&self, place: Uri, blob: Arriving, size: u64) -> Result<(), RegistryError> {
-        let is_registry = location::is_same_server(&place, &self.address("")?);
         // A source must not fill the registry.
         let blob = Limited::new(blob.body, usize::try_from(size).unwrap_or(usize::MAX));
         let mut request = Request::new(reqwest::Body::wrap(blob));
         let headers = request.headers_mut();
-        set(headers, AUTHORIZATION, self.authorization.as_ref().filter(|_| is_registry));
+        set(headers, AUTHORIZATION, self.authorizations.of(&place));
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/octet-stream"));
         headers.insert(CONTENT_LENGTH, size.into());
         (*request.method_mut(), *request.uri_mut()) = (Method::PUT, place);

@@ -1,6 +1,31 @@
-//! Resolves the targets of redirects.
+//! Resolves the targets of redirects and links, and keeps passwords with their servers.
 
-use http::Uri;
+use http::header::LINK;
+use http::{HeaderMap, HeaderValue, Uri};
+
+/// Values of the header `Authorization`, each for one server.
+#[derive(Clone, Debug, Default)]
+pub struct Authorizations(Vec<(Uri, HeaderValue)>);
+
+impl Authorizations {
+    pub fn of(&self, uri: &Uri) -> Option<&HeaderValue> {
+        self.0.iter().find(|(server, _)| is_same_server(server, uri)).map(|(_, value)| value)
+    }
+
+    pub fn set(&mut self, uri: &Uri, value: Option<HeaderValue>) {
+        self.0.retain(|(server, _)| !is_same_server(server, uri));
+        self.0.extend(value.map(|value| (uri.clone(), value)));
+    }
+}
+
+/// Returns the address of the next page of a list (RFC 8288).
+pub fn next_page(asked: &Uri, headers: &HeaderMap) -> Option<String> {
+    let values = headers.get_all(LINK).iter().filter_map(|value| value.to_str().ok());
+    let mut links = values.flat_map(|value| value.split('<')).filter_map(|link| link.split_once('>'));
+
+    let is_next = |parameter: &str| parameter.replace(['"', ' '], "").eq_ignore_ascii_case("rel=next");
+    links.find(|(_, parameters)| parameters.split([';', ',']).any(is_next)).map(|(link, _)| resolve(asked, link))
+}
 
 /// Resolves a `Location` against the address of the request (RFC 3986, 5.2).
 pub fn resolve(asked: &Uri, location: &str) -> String {

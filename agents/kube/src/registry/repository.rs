@@ -1,28 +1,31 @@
 //! Requests about one repository of a registry.
 
-use http::header::{ACCEPT, AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, USER_AGENT, WWW_AUTHENTICATE};
+use http::header::{ACCEPT, CONTENT_LENGTH, CONTENT_TYPE, USER_AGENT, WWW_AUTHENTICATE};
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri};
 use http_auth::ChallengeRef;
 use http_auth::parser::ChallengeParser;
 use hyper::body::Bytes;
 use serde::Deserialize;
 use serde_json::Value;
+use verbund_agent_core::registry::Reference;
+use verbund_agent_core::registry::login::Login;
 
-use super::login::Login;
-use super::reference::Reference;
-use super::{Answer, Arriving, Asked, Registries, RegistryError, digest};
+use super::location::{self, Authorizations};
+use super::{Answer, Arriving, Asked, MAX_ANSWER, MAX_REDIRECTS, Registries, RegistryError, digest};
 use crate::error::retry_after;
 
 /// Accepted formats of manifests and indexes.
 const MANIFESTS: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
     application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
+/// Maximum number of pages in a list of referrers.
+const MAX_PAGES: usize = 100;
 
 /// Access to a repository, with one login or none.
 pub(super) struct Repository<'a> {
     pub(super) registries: &'a Registries,
     pub(super) reference: Reference,
     login: Option<Login>,
-    pub(super) authorization: Option<HeaderValue>,
+    pub(super) authorizations: Authorizations,
     /// True for the site's registry, to which images are copied.
     writes: bool,
 }
@@ -47,16 +50,29 @@ impl Document {
         serde_json::from_slice(&self.content)
             .map_err(|why| RegistryError::Answer { host: self.host.clone(), why: why.to_string() })
     }
+
+    /// Returns this index with the entries of another one added.
+    fn joined(self, other: &Self) -> Result<Self, RegistryError> {
+        let (mut index, other) = (self.json()?, other.json()?);
+        let entries = [&index, &other].into_iter().filter_map(|index| index["manifests"].as_array()).flatten();
+        let entries: Value = entries.cloned().collect();
+        if let Some(fields) = index.as_object_mut() {
+            fields.insert("manifests".to_owned(), entries);
+        }
+
+        let content = Bytes::from(index.to_string());
+        Ok(Self { digest: digest::of(&content), content, ..self })
+    }
 }
 
 impl<'a> Repository<'a> {
-    pub(super) const fn new(registries: &'a Registries, reference: Reference, login: Option<Login>) -> Self {
-        Self { registries, reference, login, authorization: None, writes: false }
+    pub(super) fn new(registries: &'a Registries, reference: Reference, login: Option<Login>) -> Self {
+        Self { registries, reference, login, authorizations: Authorizations::default(), writes: false }
     }
 
     /// Like [`Repository::new`], for the site's registry.
-    pub(super) const fn writable(registries: &'a Registries, reference: Reference, login: Option<Login>) -> Self {
-        Self { registries, reference, login, authorization: None, writes: true }
+    pub(super) fn writable(registries: &'a Registries, reference: Reference, login: Option<Login>) -> Self {
+        Self { writes: true, ..Self::new(registries, reference, login) }
     }
 
     /// Reads a document of the image. If `version` is a digest, the document must match it.
@@ -68,16 +84,63 @@ impl<'a> Repository<'a> {
         self.document(version, answer)
     }
 
-    /// Returns a document, or `None` if the registry does not have it.
-    pub(super) async fn find(&mut self, kind: &str, version: &str) -> Result<Option<Document>, RegistryError> {
-        let answer = match self.ask(Method::GET, &format!("{kind}/{version}"), None).await {
+    /// Reads a manifest. Downloads it only if the registry does not confirm the one that was kept. That request also checks
+    /// the login, which may be another workload's.
+    pub(super) async fn manifest(&mut self, version: &str) -> Result<Document, RegistryError> {
+        let path = format!("manifests/{version}");
+        let address = self.address(&path)?.to_string();
+
+        if let Some(kept) = self.registries.manifests.get(&address) {
+            let head = self.ask(Method::HEAD, &path, None).await?;
+            let is_same = head.headers.get("docker-content-digest").is_some_and(|digest| *digest == kept.digest);
+            if head.status == StatusCode::OK && (is_same || version == kept.digest) {
+                return Ok(kept);
+            }
+        }
+
+        let manifest = self.read("manifests", version).await?;
+        self.registries.manifests.keep(address, manifest.clone());
+        Ok(manifest)
+    }
+
+    /// Returns the manifest with a tag, or `None` if the registry does not have it.
+    pub(super) async fn tagged(&mut self, tag: &str) -> Result<Option<Document>, RegistryError> {
+        let answer = self.find(&format!("manifests/{tag}")).await?;
+        answer.map(|answer| self.document(tag, answer)).transpose()
+    }
+
+    /// Returns the list of all documents that refer to a manifest, or `None` if the registry has no such lists.
+    pub(super) async fn referrers(&mut self, digest: &str) -> Result<Option<Document>, RegistryError> {
+        let Some(first) = self.find(&format!("referrers/{digest}")).await? else { return Ok(None) };
+        let mut next = location::next_page(&first.uri, &first.headers);
+        // The list is named after the digest of the image, not after its own.
+        let mut list = self.document("", first)?;
+
+        for _ in 0..MAX_PAGES {
+            let Some(address) = next else { return Ok(Some(list)) };
+            let uri = address.parse().map_err(|_| RegistryError::Address(address))?;
+            let page = self.answer(self.request(Method::GET, uri)).await?;
+            if page.status != StatusCode::OK {
+                return Err(self.refused(&page));
+            }
+
+            next = location::next_page(&page.uri, &page.headers);
+            list = list.joined(&self.document("", page)?)?;
+            if list.content.len() > MAX_ANSWER {
+                break;
+            }
+        }
+        Err(self.unusable("the list of referrers is too long"))
+    }
+
+    /// Returns the answer with a document, or `None` if the registry does not have it.
+    async fn find(&mut self, path: &str) -> Result<Option<Answer>, RegistryError> {
+        let answer = match self.ask(Method::GET, path, None).await {
             Err(RegistryError::Refused { status: StatusCode::UNAUTHORIZED, .. }) => return Ok(None),
             answer => answer?,
         };
         match answer.status {
-            // A list of referrers is named after the digest of the image, not after its own.
-            StatusCode::OK if kind == "referrers" => self.document("", answer).map(Some),
-            StatusCode::OK => self.document(version, answer).map(Some),
+            StatusCode::OK => Ok(Some(answer)),
             StatusCode::TOO_MANY_REQUESTS => Err(self.refused(&answer)),
             status if status.is_client_error() => Ok(None),
             _ => Err(self.refused(&answer)),
@@ -116,7 +179,7 @@ impl<'a> Repository<'a> {
         path: &str,
         document: Option<&Document>,
     ) -> Result<Answer, RegistryError> {
-        let mut request = self.request(method, path)?;
+        let mut request = self.request(method, self.address(path)?);
         // Some registries demand a length even without content.
         if request.method == Method::POST {
             request.headers.insert(CONTENT_LENGTH, HeaderValue::from_static("0"));
@@ -125,26 +188,48 @@ impl<'a> Repository<'a> {
             request.content = document.content.clone();
             set(&mut request.headers, CONTENT_TYPE, document.media_type.as_ref());
         }
-        let answer = self.registries.ask(&request).await?;
-        if answer.status != StatusCode::UNAUTHORIZED {
-            return Ok(answer);
+        self.answer(request).await
+    }
+
+    /// Sends a request. Logs in at each server on its way that requires it.
+    async fn answer(&mut self, mut request: Asked) -> Result<Answer, RegistryError> {
+        let mut tried = Vec::new();
+        loop {
+            let answer = self.registries.ask(&request).await?;
+            if answer.status != StatusCode::UNAUTHORIZED || !self.log_in(&answer, &mut tried).await? {
+                return Ok(answer);
+            }
+            request.authorizations = self.authorizations.clone();
         }
-        self.authorization = self.authorize(&answer).await?;
-        set(&mut request.headers, AUTHORIZATION, self.authorization.as_ref());
-        self.registries.ask(&request).await
     }
 
     /// Begins to read a blob.
     pub(super) async fn begin(&mut self, digest: &str) -> Result<Arriving, RegistryError> {
-        let mut request = self.request(Method::GET, &format!("blobs/{digest}"))?;
-        let mut arriving = self.registries.send(&request).await?;
-        if arriving.status == StatusCode::UNAUTHORIZED {
+        let (uri, mut tried) = (self.address(&format!("blobs/{digest}"))?, Vec::new());
+        loop {
+            let arriving = self.registries.send(&self.request(Method::GET, uri.clone())).await?;
+            if arriving.status == StatusCode::OK {
+                return Ok(arriving);
+            }
+
             // The token may have expired while other blobs were copied.
-            self.authorization = self.authorize(&arriving.whole().await?).await?;
-            set(&mut request.headers, AUTHORIZATION, self.authorization.as_ref());
-            arriving = self.registries.send(&request).await?;
+            let answer = arriving.whole().await?;
+            if answer.status != StatusCode::UNAUTHORIZED || !self.log_in(&answer, &mut tried).await? {
+                return Err(self.refused(&answer));
+            }
         }
-        if arriving.status == StatusCode::OK { Ok(arriving) } else { Err(self.refused(&arriving.whole().await?)) }
+    }
+
+    /// Logs in at the server that sent a challenge, and adds it to `tried`. Returns false if it was tried already.
+    async fn log_in(&mut self, challenge: &Answer, tried: &mut Vec<Uri>) -> Result<bool, RegistryError> {
+        if tried.len() >= MAX_REDIRECTS || tried.iter().any(|server| location::is_same_server(server, &challenge.uri)) {
+            return Ok(false);
+        }
+        tried.push(challenge.uri.clone());
+
+        let authorization = self.authorize(challenge).await?;
+        self.authorizations.set(&challenge.uri, authorization);
+        Ok(true)
     }
 
     pub(super) fn address(&self, path: &str) -> Result<Uri, RegistryError> {
@@ -153,23 +238,31 @@ impl<'a> Repository<'a> {
         address.parse().map_err(|_| RegistryError::Address(host.to_owned()))
     }
 
-    fn request(&self, method: Method, path: &str) -> Result<Asked, RegistryError> {
-        let uri = self.address(path)?;
-        let mut headers = HeaderMap::from_iter([
+    fn request(&self, method: Method, uri: Uri) -> Asked {
+        let headers = HeaderMap::from_iter([
             (ACCEPT, HeaderValue::from_static(MANIFESTS)),
             (USER_AGENT, HeaderValue::from_static("verbund-agent")),
         ]);
-        set(&mut headers, AUTHORIZATION, self.authorization.as_ref());
-        Ok(Asked { method, uri, headers, content: Bytes::new() })
+        Asked { method, uri, headers, authorizations: self.authorizations.clone(), content: Bytes::new() }
     }
 
     pub(super) fn unusable(&self, why: &str) -> RegistryError {
         RegistryError::Answer { host: self.reference.host().to_owned(), why: why.to_owned() }
     }
 
+    /// Returns true if the answer comes from the registry itself, and not from the target of a redirect.
+    fn is_own(&self, answer: &Answer) -> bool {
+        self.address("").is_ok_and(|own| location::is_same_server(&own, &answer.uri))
+    }
+
     pub(super) fn refused(&self, answer: &Answer) -> RegistryError {
+        self.refused_login(answer, self.is_own(answer))
+    }
+
+    fn refused_login(&self, answer: &Answer, had_login: bool) -> RegistryError {
         let to = match &self.login {
             None => "",
+            Some(_) if !had_login => " after a redirect, which does not carry the login",
             Some(_) if self.writes => " for the login to the site's registry",
             Some(login) if login.needs_token => {
                 " for an imagePullSecret with an identitytoken, which kubelets cannot use; use a user name and a \
@@ -181,21 +274,26 @@ impl<'a> Repository<'a> {
         RegistryError::Refused { host, status, to, wait }
     }
 
-    /// Returns the authorization that the registry requires, which is a token from the server that it names, or the password.
-    /// `None` if that is not a valid header value.
+    /// Returns the authorization that a server requires, which is a token from the server that it names, or the password.
+    /// `None` if that is not a valid header value. The target of a redirect only gets an anonymous token.
     async fn authorize(&self, answer: &Answer) -> Result<Option<HeaderValue>, RegistryError> {
-        let basic = self.login.as_ref().map(|login| format!("Basic {}", login.basic));
+        let is_own = self.is_own(answer);
+        let basic = self.login.as_ref().filter(|_| is_own).map(|login| format!("Basic {}", login.basic));
         let texts = answer.headers.get_all(WWW_AUTHENTICATE).iter().filter_map(|value| value.to_str().ok());
         let challenges: Vec<ChallengeRef<'_>> = texts.flat_map(ChallengeParser::new).filter_map(Result::ok).collect();
         let Some(bearer) = challenges.iter().find(|one| one.scheme.eq_ignore_ascii_case("bearer")) else {
             return basic.map(|basic| basic.parse().ok()).ok_or_else(|| self.refused(answer));
         };
-        let uri = token_uri(bearer, &self.reference.repository, self.writes)?;
-        let headers = basic.and_then(|basic| Some((AUTHORIZATION, basic.parse().ok()?))).into_iter().collect();
-        let request = Asked { method: Method::GET, uri, headers, content: Bytes::new() };
+
+        let uri = token_uri(bearer, &self.reference.repository, self.writes && is_own)?;
+        let mut authorizations = Authorizations::default();
+        authorizations.set(&uri, basic.and_then(|basic| basic.parse().ok()));
+        let request =
+            Asked { method: Method::GET, uri, headers: HeaderMap::new(), authorizations, content: Bytes::new() };
+
         let answer = self.registries.ask(&request).await?;
         if answer.status != StatusCode::OK {
-            return Err(self.refused(&answer));
+            return Err(self.refused_login(&answer, is_own));
         }
         let token = self.document("", answer)?.json()?;
         let token = token["token"].as_str().or_else(|| token["access_token"].as_str());

@@ -3,13 +3,12 @@
 use std::collections::HashMap;
 use std::convert::Infallible;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use data_encoding::HEXLOWER;
 use futures::stream;
-use http::header::{AUTHORIZATION, LOCATION, RETRY_AFTER, WWW_AUTHENTICATE};
-use http::{Request, Response};
+use http::header::{AUTHORIZATION, LINK, LOCATION, RETRY_AFTER, WWW_AUTHENTICATE};
+use http::{Method, Request, Response};
 use http_body_util::{BodyExt as _, Full, StreamBody, combinators::BoxBody};
 use hyper::body::{Bytes, Frame, Incoming};
 use hyper::service::service_fn;
@@ -23,6 +22,8 @@ use tokio_rustls::TlsAcceptor;
 #[derive(Clone)]
 pub enum Says {
     Json(Value),
+    /// A part of a list, and the address of the next part.
+    Page(Value, String),
     Status(u16),
     /// 429, which requests a pause of this number of seconds.
     Busy(u32),
@@ -44,7 +45,8 @@ struct Script {
     says: Mutex<HashMap<String, Says>>,
     /// By path, the answers to requests that do not have this `Authorization` header.
     unless: Mutex<HashMap<String, (String, Says)>>,
-    asked: AtomicUsize,
+    /// Method, path and `Authorization` header of each request.
+    asked: Mutex<Vec<String>>,
 }
 
 pub struct Https {
@@ -94,7 +96,13 @@ impl Https {
     }
 
     pub fn asked(&self) -> usize {
-        self.script.asked.load(Ordering::SeqCst)
+        self.count("")
+    }
+
+    /// Counts the requests whose method, path and `Authorization` header, joined by spaces, contain `part`.
+    pub fn count(&self, part: &str) -> usize {
+        let asked = self.script.asked.lock().unwrap_or_else(PoisonError::into_inner);
+        asked.iter().filter(|request| request.contains(part)).count()
     }
 }
 
@@ -112,17 +120,22 @@ async fn serve(listener: TcpListener, tls: TlsAcceptor, script: Arc<Script>) {
 
 impl Script {
     fn answer(&self, request: &Request<Incoming>) -> Response<BoxBody<Bytes, Infallible>> {
-        self.asked.fetch_add(1, Ordering::SeqCst);
         let path = request.uri().path_and_query().unwrap().as_str();
         let shown = request.headers().get(AUTHORIZATION).map(|value| value.to_str().unwrap());
+        let line = format!("{} {path} {}", request.method(), shown.unwrap_or_default());
+        self.asked.lock().unwrap_or_else(PoisonError::into_inner).push(line);
+
         let unless = self.unless.lock().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
         let says = match unless {
             Some((wanted, says)) if shown != Some(&wanted) => Some(says),
             _ => self.says.lock().unwrap_or_else(PoisonError::into_inner).get(path).cloned(),
         };
         let (response, text) = (Response::builder(), |text: String| Full::new(Bytes::from(text)).boxed());
-        let response = match says.unwrap_or(Says::Status(404)) {
-            Says::Json(value) => response.body(text(value.to_string())),
+        let response = match says.unwrap_or(Says::Status(if request.method() == Method::PUT { 201 } else { 404 })) {
+            Says::Json(value) => response.header("docker-content-digest", digest(&value)).body(text(value.to_string())),
+            Says::Page(value, next) => {
+                response.header(LINK, format!("<{next}>; rel=\"next\"")).body(text(value.to_string()))
+            }
             Says::Status(status) => response.status(status).body(text(String::new())),
             Says::Busy(seconds) => response.status(429).header(RETRY_AFTER, seconds).body(text(String::new())),
             Says::Login(wanted) => response.status(401).header(WWW_AUTHENTICATE, wanted).body(text(String::new())),

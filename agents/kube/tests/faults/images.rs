@@ -169,6 +169,75 @@ async fn registry_tokens_indexes_and_redirects_are_followed() {
     assert!(config.entrypoint.is_empty() && config.stop_signal.is_none());
 }
 
+/// Returns a client that trusts both servers.
+fn client_of(servers: [&Https; 2]) -> Arc<Registries> {
+    let both = servers[0].ca().with_file_name("both.pem");
+    std::fs::write(&both, servers.map(|server| std::fs::read_to_string(server.ca()).unwrap()).concat()).unwrap();
+    Arc::new(Registries::new(Some(&both), None).unwrap())
+}
+
+/// Reads an image with a pull secret from a registry that redirects to one that demands a token. Returns the result and the
+/// second registry.
+async fn read_through_redirect(first_demands_password: bool) -> (Result<ImageConfig, String>, Https) {
+    let (first, second) = (Https::start().await, Https::start().await);
+    let password = format!("Basic {}", BASE64.encode(format!("verbund:{PASSWORD}").as_bytes()));
+    let realm = format!("Bearer realm=\"https://{}/token\"", second.host());
+    for path in [IMAGE, &blob(&runs("/here"))] {
+        if first_demands_password {
+            first.says_unless(path, &password, Says::Login("Basic realm=\"first\"".to_owned()));
+        }
+        first.says(path, Says::Elsewhere(format!("https://{}{path}", second.host())));
+        second.says_unless(path, "Bearer t-2", Says::Login(realm.clone()));
+    }
+    second.says("/token?scope=repository%3Aa%3Apull", Says::Json(json!({ "token": "t-2" })));
+    serve_image(&second, "/here");
+
+    let server = cluster();
+    with_secret(&server, "pull", &first.host());
+    let image = ImageQuestion { pull_secrets: vec!["pull".to_owned()], ..question(&format!("{}/a:1", first.host())) };
+    (answer(&driver_with(&server, Some(client_of([&first, &second]))), &image).await, second)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn registry_behind_a_redirect_gets_its_own_token() {
+    for first_demands_password in [false, true] {
+        assert_eq!(read_through_redirect(first_demands_password).await.0.unwrap().cmd, ["/here"]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn registry_behind_a_redirect_gets_no_password() {
+    for first_demands_password in [false, true] {
+        let (_, second) = read_through_redirect(first_demands_password).await;
+        assert_eq!((second.count("/token"), second.count("Basic")), (1, 0));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn moved_tag_is_read_again() {
+    let https = Https::start().await;
+    let registries = Arc::new(Registries::new(Some(&https.ca()), None).unwrap());
+
+    for program in ["/old", "/new"] {
+        serve_image(&https, program);
+        let driver = driver_with(&cluster(), Some(Arc::clone(&registries)));
+        assert_eq!(answer(&driver, &question(&format!("{}/a:1", https.host()))).await.unwrap().cmd, [program]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn kept_manifest_still_needs_a_login() {
+    let https = Https::start().await;
+    let registries = Arc::new(Registries::new(Some(&https.ca()), None).unwrap());
+    let image = question(&format!("{}/a:1", https.host()));
+    let read = async || answer(&driver_with(&cluster(), Some(Arc::clone(&registries))), &image).await;
+    serve_image(&https, "/here");
+    read().await.unwrap();
+
+    https.says(IMAGE, Says::Status(403));
+    assert!(read().await.unwrap_err().contains("403"));
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn index_without_platforms_gives_the_nodes_image() {
     let https = Https::start().await;
@@ -330,6 +399,51 @@ async fn copying_errors_name_the_registry_at_fault() {
     assert!(evil.contains("invalid digest") && evil.contains("127.0.0.1"), "{evil}");
     let wrong = copied(&driver("falsch"), &image).await.unwrap_err();
     assert!(wrong.contains("401") && wrong.contains("the site's registry"), "{wrong}");
+}
+
+/// Lets the server have a manifest, and returns its descriptor.
+fn serve_manifest(https: &Https, manifest: Value) -> Value {
+    let digest = crate::https::digest(&manifest);
+    https.says(&format!("/v2/a/manifests/{digest}"), Says::Json(manifest));
+    json!({ "digest": digest })
+}
+
+/// Makes one attempt to copy the image `a:1`.
+async fn copy_once(registries: &Arc<Registries>, from: &Https, to: &Https) -> Result<String, String> {
+    let to = SiteRegistry::new(&to.host(), None).unwrap();
+    let driver = driver_to(&cluster(), Some(Arc::clone(registries)), Some(to));
+    copied(&driver, &question(&format!("{}/a:1", from.host()))).await
+}
+
+/// Docker Hub counts each `GET` of a manifest against its limit.
+#[tokio::test(flavor = "multi_thread")]
+async fn retries_do_not_download_manifests_again() {
+    let (from, to) = (Https::start().await, Https::start().await);
+    let platform =
+        |name| serve_manifest(&from, json!({ "config": { "digest": crate::https::digest(&runs(name)), "size": 1 } }));
+    from.says(IMAGE, Says::Json(json!({ "manifests": [platform("amd64"), platform("arm64")] })));
+    let registries = client_of([&from, &to]);
+
+    for _ in 0..3 {
+        copy_once(&registries, &from, &to).await.unwrap_err();
+    }
+    assert_eq!((to.count("POST "), from.count("GET /v2/a/manifests/")), (3, 3));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn all_pages_of_referrers_are_copied() {
+    let (from, to) = (Https::start().await, Https::start().await);
+    let image = json!({ "layers": [] });
+    let list = format!("/v2/a/referrers/{}", crate::https::digest(&image));
+    let [signature, sbom] = ["signature", "sbom"].map(|kind| serve_manifest(&from, json!({ "artifactType": kind })));
+    from.says(IMAGE, Says::Json(image));
+    from.says(&list, Says::Page(json!({ "manifests": [signature] }), format!("{list}?last=a,b")));
+    from.says(&format!("{list}?last=a,b"), Says::Json(json!({ "manifests": [sbom] })));
+
+    copy_once(&client_of([&from, &to]), &from, &to).await.unwrap();
+    for referrer in [signature, sbom] {
+        assert_eq!(to.count(referrer["digest"].as_str().unwrap()), 1, "{referrer}");
+    }
 }
 
 #[tokio::test]

@@ -314,6 +314,7 @@ fn zone() -> DnsZone {
     read(json!({
         "name": "dvc.example", "organisations": ["o"], "network": "ndb", "servers": {"ns.dvc.example": ["192.0.2.53"]},
         "updates": {"server": "192.0.2.54:53", "keyName": "verbund"},
+        "acmeAliases": {"fach.dvc.example": "_fach.amt.example"},
     }))
 }
 

@@ -4,24 +4,26 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use hickory_proto::op::{Message, Query, ResponseCode};
-use hickory_proto::rr::rdata::{HINFO, NS, SOA};
+use hickory_proto::rr::rdata::{CNAME, HINFO, NS, SOA};
 use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType};
 use verbund_model::HostName;
 use verbund_model::resource::DnsZone;
 
 use super::Directory;
-use crate::wire::{address_data, name};
+use crate::wire::{address_data, dns_name, name};
 
 /// Seconds for which resolvers may remember that a name or an address does not exist. A workload between two copies has
 /// no address, so this time adds to its outage.
 const NEGATIVE_TTL: u32 = 1;
-/// Seconds for which resolvers may keep the name servers of a zone and their addresses.
+/// Seconds for which resolvers may keep the name servers of a zone, their addresses, and ACME aliases.
 const SERVER_TTL: u32 = 300;
 
 /// The content of a name in a zone.
 enum Node {
     /// Addresses with their TTL.
     Host(BTreeSet<IpAddr>, u32),
+    /// A CNAME record, which answers questions of every type.
+    Alias(Name),
     /// The name has no addresses, but is the zone's own or has names below it. NXDOMAIN would deny those, too (RFC 8020).
     Empty,
     Missing,
@@ -46,13 +48,16 @@ pub fn answer(directory: &impl Directory, query: &Query, response: &mut Message)
     match kind {
         RecordType::SOA if is_apex => response.answers.push(soa(directory, zone, owner.clone())),
         RecordType::NS if is_apex => servers(zone, owner, response),
-        _ => match if is_whole { node(directory, zone, &host) } else { Node::Missing } {
+        _ => match if is_whole { node(directory, zone, &host) } else { challenge(zone, owner, &host) } {
             Node::Unknown => return ResponseCode::ServFail,
             Node::Missing => code = ResponseCode::NXDomain,
             Node::Host(..) if kind == RecordType::ANY => response.answers.push(instead_of_all(owner)),
             Node::Empty if kind == RecordType::ANY && is_apex => response.answers.push(instead_of_all(owner)),
             Node::Host(all, ttl) => {
                 response.answers.extend(addresses(owner, &all, ttl).filter(|record| record.record_type() == kind));
+            }
+            Node::Alias(target) => {
+                response.answers.push(Record::from_rdata(owner.clone(), SERVER_TTL, RData::CNAME(CNAME(target))));
             }
             Node::Empty => {}
         },
@@ -65,7 +70,7 @@ pub fn answer(directory: &impl Directory, query: &Query, response: &mut Message)
 }
 
 /// Returns the longest end of `asked` that is a host name, and true if that is all of it. Other names, such as
-/// `_dmarc.fach.example`, never exist, but may be in a zone.
+/// `_dmarc.fach.example`, have no addresses, but may be in a zone.
 fn host_suffix(asked: &Name) -> Option<(HostName, bool)> {
     let is_plain = |label: &&[u8]| label.iter().all(|byte| byte.is_ascii_alphanumeric() || *byte == b'-');
     let labels: Vec<&[u8]> = asked.iter().collect();
@@ -89,8 +94,18 @@ fn node(directory: &impl Directory, zone: &DnsZone, host: &HostName) -> Node {
     if let Some(target) = target {
         return Node::Host(target.addresses, target.ttl);
     }
-    let is_parent = directory.has_names_below(host) || zone.servers.keys().any(|server| server.is_in(host));
+    let mut of_zone = zone.servers.keys().chain(zone.acme_aliases.keys());
+    let is_parent = directory.has_names_below(host) || of_zone.any(|other| other.is_in(host));
     if is_parent || *host == zone.name { Node::Empty } else { Node::Missing }
+}
+
+/// Returns the alias if `asked` is the name of the ACME challenge for `host` (RFC 8555, 8.4).
+fn challenge(zone: &DnsZone, asked: &Name, host: &HostName) -> Node {
+    let is_challenge = asked.iter().next().is_some_and(|label| label.eq_ignore_ascii_case(b"_acme-challenge"));
+    let is_of_host = asked.iter().count() == host.as_str().split('.').count() + 1;
+
+    let alias = zone.acme_aliases.get(host).filter(|_| is_challenge && is_of_host);
+    alias.map_or(Node::Missing, |target| Node::Alias(dns_name(target)))
 }
 
 fn addresses(owner: &Name, all: &BTreeSet<IpAddr>, ttl: u32) -> impl Iterator<Item = Record> {

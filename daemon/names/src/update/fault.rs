@@ -5,6 +5,7 @@ use std::io;
 use hickory_proto::op::ResponseCode;
 use verbund_model::HostName;
 use verbund_texts::{Localised, t};
+use verbund_tls::AttemptError;
 
 use crate::wire::code_name;
 
@@ -59,6 +60,12 @@ impl Fault {
 impl From<io::Error> for Fault {
     fn from(error: io::Error) -> Self {
         Self::Connection(verbund_texts::both(|| verbund_errors::io(&error)))
+    }
+}
+
+impl From<AttemptError> for Fault {
+    fn from(error: AttemptError) -> Self {
+        Self::Connection(verbund_texts::both(|| verbund_errors::attempt(&error)))
     }
 }
 

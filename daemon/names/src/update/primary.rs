@@ -8,7 +8,7 @@ use hickory_proto::op::{Message, MessageType, OpCode, Query, ResponseCode};
 use hickory_proto::rr::rdata::TXT;
 use hickory_proto::rr::rdata::tsig::{TsigAlgorithm, TsigError};
 use hickory_proto::rr::{Name, RData, Record, RecordType, TSigner};
-use tokio::net::TcpStream;
+use tokio::net::{TcpStream, ToSocketAddrs, lookup_host};
 use tokio::time::timeout;
 use verbund_config::{UpdateAlgorithm, UpdateKey};
 use verbund_model::HostName;
@@ -29,17 +29,19 @@ pub struct Primary {
 }
 
 impl Primary {
-    /// Connects to `server`, which is `host:port`.
-    pub async fn connect(server: &str, zone: &HostName, key: &UpdateKey) -> Result<Self, Fault> {
+    /// Connects to the first address of `server` that answers.
+    pub async fn connect(server: impl ToSocketAddrs, zone: &HostName, key: &UpdateKey) -> Result<Self, Fault> {
         let algorithm = match key.algorithm {
             UpdateAlgorithm::HmacSha256 => TsigAlgorithm::HmacSha256,
             UpdateAlgorithm::HmacSha384 => TsigAlgorithm::HmacSha384,
             UpdateAlgorithm::HmacSha512 => TsigAlgorithm::HmacSha512,
         };
-        let signer = TSigner::new(key.secret().to_vec(), algorithm, wire::name(&key.name), FUDGE);
+        let signer = TSigner::new(key.secret().to_vec(), algorithm, wire::dns_name(&key.name), FUDGE);
         let signer = signer.map_err(|_| Fault::Key)?;
-        let stream = timeout(TIMEOUT, TcpStream::connect(server)).await??;
-        stream.set_nodelay(true)?;
+
+        let connect =
+            async { Ok::<_, Fault>(verbund_tls::connect_to_any(lookup_host(server).await?.collect()).await?) };
+        let stream = timeout(TIMEOUT, connect).await??;
         Ok(Self { stream, zone: wire::name(zone), signer })
     }
 

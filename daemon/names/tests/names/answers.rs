@@ -38,6 +38,22 @@ fn case_of_the_question_is_preserved() {
 }
 
 #[test]
+fn acme_challenge_leads_to_its_alias() {
+    let server = Server::example();
+    for kind in ["TXT", "CNAME"] {
+        let answer = server.dig(&format!("_ACME-challenge.new.dvc.example {kind}"));
+        assert_eq!((answer.status(), answer.flags()), ("NOERROR", "qr aa"));
+        assert_eq!(answer.section("ANSWER"), ["_ACME-challenge.new.dvc.example. 300 IN CNAME _new.acme.example."]);
+    }
+
+    // NXDOMAIN for the name would also deny its challenge.
+    assert_negative(&server, "new.dvc.example A", "NOERROR");
+    for other in ["_dmarc.new", "_acme-challenge._x.new", "_acme-challenge.fach"] {
+        assert_negative(&server, &format!("{other}.dvc.example TXT"), "NXDOMAIN");
+    }
+}
+
+#[test]
 fn apex_has_soa_and_servers_with_glue() {
     let server = Server::example();
     assert_eq!(server.dig("dvc.example SOA").section("ANSWER"), [SOA]);

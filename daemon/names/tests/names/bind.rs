@@ -103,7 +103,12 @@ impl Named {
     }
 
     pub fn prepare(port: u16, algorithm: &str, records: &str) -> Self {
-        let (directory, text) = (tempfile::tempdir().unwrap(), key_text(algorithm, "verbund"));
+        Self::prepare_with(port, (algorithm, "verbund"), records)
+    }
+
+    /// Like [`Self::prepare`], with another name for the key.
+    pub fn prepare_with(port: u16, (algorithm, name): (&str, &str), records: &str) -> Self {
+        let (directory, text) = (tempfile::tempdir().unwrap(), key_text(algorithm, name));
         let key = key_file(&directory, &text);
         let config = format!(
             r#"include "{}";
@@ -117,11 +122,11 @@ impl Named {
                 type primary; file "zone";
                 update-policy {{
                     # The name "fach" has only the rights that the manual grants.
-                    grant verbund name fach.amt.example. A AAAA;
-                    grant verbund name _verbund.fach.amt.example. TXT;
-                    deny verbund subdomain fach.amt.example. ANY;
-                    deny verbund name denied.amt.example. ANY;
-                    grant verbund zonesub A AAAA TXT;
+                    grant {name} name fach.amt.example. A AAAA;
+                    grant {name} name _verbund.fach.amt.example. TXT;
+                    deny {name} subdomain fach.amt.example. ANY;
+                    deny {name} name denied.amt.example. ANY;
+                    grant {name} zonesub A AAAA TXT;
                 }};
             }};
             "#,

@@ -79,5 +79,5 @@ fn file_that_others_can_read_is_rejected() {
 
 #[test]
 fn debug_output_hides_the_secret() {
-    assert_eq!(format!("{:?}", key_of(&text())), r#"UpdateKey { name: HostName("verbund"), .. }"#);
+    assert_eq!(format!("{:?}", key_of(&text())), r#"UpdateKey { name: DnsName("verbund"), .. }"#);
 }

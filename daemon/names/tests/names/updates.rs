@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use hickory_proto::op::ResponseCode;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use verbund_model::{FederationId, Hash};
 use verbund_names::update::{Entry, Fault, Plan, Primary, Publisher, Sent, Stamp};
 
@@ -68,6 +68,34 @@ async fn name_follows_the_workload_with_each_algorithm() {
         let marker = format!(r#"2 TXT "federation={} generation=1 index=70 epoch=7" "{NORD}""#, stamp(7).federation);
         assert_eq!(named.records("_verbund.fach", "TXT"), [marker]);
     }
+}
+
+#[tokio::test]
+async fn silent_address_does_not_hide_the_next_one() {
+    let named = Named::with("");
+
+    // A listener whose queue is full drops each further SYN, as a firewall does.
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    let listener = socket.listen(0).unwrap();
+    let silent = listener.local_addr().unwrap();
+    let mut queued = Vec::new();
+    while let Ok(stream) = tokio::time::timeout(Duration::from_millis(250), TcpStream::connect(silent)).await {
+        queued.push(stream.unwrap());
+    }
+
+    let both = [silent, named.address().parse().unwrap()];
+    let mut primary = Primary::connect(&both[..], &host("amt.example"), &named.key).await.unwrap();
+    primary.read(&host("fach.amt.example")).await.unwrap();
+}
+
+#[tokio::test]
+async fn name_of_the_key_may_contain_an_underscore() {
+    let mut named = Named::prepare_with(free_port(), ("hmac-sha256", "ddns_key"), "");
+    named.start();
+
+    let mut sender = Sender::new(&named, "fach");
+    assert_eq!(sender.publish(6, &[MITTE]).await, ACCEPTED, "{:?}", sender.fault());
 }
 
 #[tokio::test]

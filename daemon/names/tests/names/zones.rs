@@ -43,6 +43,7 @@ impl Zones {
             network: Network::Internet,
             servers: servers.iter().map(|(name, address)| (host(name), addresses(&[*address]))).collect(),
             updates: None,
+            acme_aliases: [(host(&format!("new.{name}")), "_new.acme.example".parse().unwrap())].into(),
         };
         let zones = vec![
             zone("dvc.example", &[("nord.ns.dvc.example", "192.0.2.53"), ("ns.sued.example", "198.51.100.53")]),

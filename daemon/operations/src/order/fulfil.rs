@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use serde_json::{Value, json};
+use serde_json::json;
 use verbund_api::ProblemKind;
 use verbund_model::WorkloadName;
 use verbund_model::catalogue::{Offer, OrderName, OrderState, OrderStep, ServiceOrder};
@@ -20,7 +20,7 @@ use super::jobs::Job;
 use super::key::OrderKeys;
 use super::request::{Artifact, OrderRequest};
 use super::sealed::{Access, Place};
-use super::transfer::{Parcel, add_images, is_within};
+use super::transfer::{Parcel, add_images, is_within, pull_logins};
 use super::{Due, Found, latest, step_word};
 use crate::client::{Client, now};
 use crate::failure::Failure;
@@ -207,7 +207,7 @@ impl Provider<'_> {
             let (parcel, workload) = (Parcel::new()?, placing::workload(self.client, &order.name).await?);
             self.delivery.run(Job::Export, &order.name, &before, &parcel.data()).await?;
             let (_, present) = catalogue::offer(self.client, &order.entry, Some(&order.version)).await?;
-            match self.push(&parcel, to, &present, &request, document_of(&workload)).await {
+            match self.push(&parcel, to, &present, &request, &workload).await {
                 Ok(digest) => found.take(self.client, OrderStep::Exported { digest }).await?,
                 Err(failure) => return self.decline_transfer(found, &failure).await,
             };
@@ -275,14 +275,17 @@ impl Provider<'_> {
         to: &Artifact,
         offer: &Offer,
         request: &OrderRequest,
-        workload: Value,
+        workload: &Workload,
     ) -> Result<verbund_model::Hash, Failure> {
+        let logins = pull_logins(&self.delivery.secrets(workload, &Access::new()));
+        let workload = document_of(workload);
+
         let mut images = BTreeSet::new();
         if self.delivery.images != Some(false) {
             add_images(&mut images, &workload);
         }
         let request = OrderRequest { export: None, import: None, ..request.clone() };
-        let images = parcel.copy_images(&images, to).await?;
+        let images = parcel.copy_images(&images, &logins, to).await?;
         let documents = [
             ("entry.json", json!(offer)),
             ("request.json", json!(request)),

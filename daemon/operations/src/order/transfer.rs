@@ -8,18 +8,23 @@ use data_encoding::BASE64;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::process::Command;
+use verbund_agent_core::registry::Reference;
+use verbund_agent_core::registry::login::{self, Login};
 use verbund_identity::sha256;
 use verbund_model::Hash;
 
+use super::delivery::Secrets;
 use super::jobs::run;
 use super::request::Artifact;
 use crate::failure::Failure;
+use crate::t;
 
 /// Variable with the path of the program, if it is not in `PATH`.
 const PROGRAM: &str = "VERBUND_ORAS";
 const ARTIFACT_TYPE: &str = "application/vnd.verbund.export.v1";
 const DATA: &str = "data";
 const LOGIN: &str = "login.json";
+const SOURCE_LOGIN: &str = "source-login.json";
 
 /// A private directory with the content of an export. It is deleted when this is dropped.
 pub(super) struct Parcel(TempDir);
@@ -57,16 +62,35 @@ impl Parcel {
     }
 
     /// Copies images into the artifact's repository. Returns the place of each copy.
-    pub async fn copy_images(&self, images: &BTreeSet<String>, to: &Artifact) -> Result<Value, Failure> {
+    pub async fn copy_images(
+        &self,
+        images: &BTreeSet<String>,
+        logins: &[Login],
+        to: &Artifact,
+    ) -> Result<Value, Failure> {
         let mut copies = json!({});
         for image in images {
             let copy = format!("{}:image-{}", without_tag(&to.repository), sha256(image.as_bytes()).short());
-            let mut command = self.oras("cp", "--to-registry-config", to)?;
-            command.args(["--recursive", "--", image, &copy]);
-            run(command).await?;
+            run(self.copy_command(image, logins, &copy, to)?).await?;
             copies[image] = json!(copy);
         }
         Ok(copies)
+    }
+
+    /// Prepares the copying of one image. Without a login that matches, ORAS uses the Docker configuration of this user.
+    fn copy_command(&self, image: &str, logins: &[Login], copy: &str, to: &Artifact) -> Result<Command, Failure> {
+        let reference = Reference::read(image).ok_or_else(|| Failure::new(t!("delivery-image-name", image = image)))?;
+        let mut command = self.oras("cp", "--to-registry-config", to)?;
+
+        if let Some(login) = login::matching(logins, &reference.name()).first() {
+            let file = self.0.path().join(SOURCE_LOGIN);
+            fs::write(&file, json!({ "auths": { reference.login_key(): { "auth": login.basic } } }).to_string())?;
+            command.arg("--from-registry-config").arg(file);
+        }
+
+        // Unlike a container runtime, ORAS adds no registry, no `library/` and no tag.
+        command.args(["--recursive", "--", &reference.complete(), copy]);
+        Ok(command)
     }
 
     /// Pushes the data with documents that describe it. Returns the digest of the manifest.
@@ -104,6 +128,12 @@ pub(super) fn is_within(repository: &str, places: &[String]) -> bool {
         .any(|place| repository.strip_prefix(place.trim_end_matches('/')).is_some_and(|rest| rest.starts_with('/')))
 }
 
+/// Returns the logins in those secrets of a workload that are pull secrets.
+pub(super) fn pull_logins(secrets: &Secrets) -> Vec<Login> {
+    let files = secrets.values().filter_map(|keys| serde_json::from_str::<Value>(keys.get(".dockerconfigjson")?).ok());
+    files.flat_map(|file| login::of_places(&file["auths"])).collect()
+}
+
 /// Adds the images that manifests name. CloudNativePG calls the field `imageName`.
 pub(super) fn add_images(images: &mut BTreeSet<String>, value: &Value) {
     match value {
@@ -134,6 +164,41 @@ mod tests {
         ] {
             assert_eq!(is_within(repository, &places), wanted, "{repository}");
         }
+    }
+
+    /// Returns the source that ORAS gets for an image, and the content of the file with its login.
+    fn source(image: &str, logins: &[Login]) -> (String, Option<Value>) {
+        let to = serde_json::from_value(json!({ "repository": "registry.example/kiel/alt" })).unwrap();
+        let parcel = Parcel::new().unwrap();
+        let command = parcel.copy_command(image, logins, "copy", &to).unwrap();
+
+        let words: Vec<&str> = command.as_std().get_args().map(|word| word.to_str().unwrap()).collect();
+        let after = |option| words.iter().skip_while(|word| **word != option).nth(1).copied();
+        let read = |file| serde_json::from_slice(&fs::read(file).unwrap()).unwrap();
+        (after("--").unwrap().to_owned(), after("--from-registry-config").map(read))
+    }
+
+    #[test]
+    fn short_image_names_are_completed() {
+        for (image, complete) in [
+            ("postgres:17", "docker.io/library/postgres:17"),
+            ("grafana/grafana", "docker.io/grafana/grafana:latest"),
+            ("registry.example:5000/akte:2@sha256:00", "registry.example:5000/akte@sha256:00"),
+        ] {
+            assert_eq!(source(image, &[]), (complete.to_owned(), None));
+        }
+    }
+
+    #[test]
+    fn image_is_read_with_its_pull_secret_only() {
+        let file = json!({ "auths": { "docker.io": { "auth": "aHViOnA=" }, "*.example/land": { "auth": "dTpw" } } });
+        let secret = [(".dockerconfigjson".to_owned(), file.to_string())].into();
+        let logins = pull_logins(&[("pull".parse().unwrap(), secret)].into());
+        let only = |host: &str, auth: &str| Some(json!({ "auths": { host: { "auth": auth } } }));
+
+        assert_eq!(source("land/akte:2", &logins).1, only("https://index.docker.io/v1/", "aHViOnA="));
+        assert_eq!(source("registry.example/land/akte:2", &logins).1, only("registry.example", "dTpw"));
+        assert_eq!(source("registry.example/bund/akte:2", &logins).1, None);
     }
 
     #[test]

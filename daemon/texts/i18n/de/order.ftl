@@ -103,6 +103,7 @@ delivery-foreign = Das Fachverfahren { $workload } gehört { $owner }; Sie könn
 delivery-other-order = Die Bestellung { $order } gilt für den Eintrag { $entry } von { $provider }; mit dieser Datei können Sie sie nicht bereitstellen
 delivery-no-job = Die Bereitstellung hat keinen Job { $job }; ergänzen Sie ihn unter jobs
 delivery-program-failed = { $program } ist gescheitert: { $reason }
+delivery-image-name = { $image } lässt sich nicht exportieren, denn das ist kein Name eines Images. Das Fachverfahren korrigieren oder „images: false“ in der Datei setzen
 delivery-serving = Die Bestellungen von { $entry } werden als Kopien von { $workload } bereitgestellt. Strg-C beendet das; die Dienste laufen weiter.
 delivery-retry = Nächster Versuch in { $seconds } s.
 order-being-changed = { $state }, wird geändert

@@ -295,6 +295,7 @@ refusal-not-host-and-port = Die Adresse muss host:port lauten, IPv6 in eckigen K
 refusal-address-of-host = die IP-Adresse eines einzelnen Rechners
 refusal-zone-without-servers = Kein Nameserver würde für die Zone antworten; setzen Sie servers, updates oder beides
 refusal-server-needs-address = Ein Nameserver, dessen Name in der Zone liegt, braucht eine IP-Adresse
+refusal-alias-not-served = Die Standorte antworten nicht für diesen Namen; er muss in der Zone liegen, und die Zone braucht servers
 refusal-name-without-zone = Keine Zone enthält den Namen { $host }; „verbund get zones“ listet die Zonen, ein Koordinator kann eine anlegen
 refusal-zone-of-others = Die Zone { $zone } nennt die Organisation { $organisation } nicht; ein Koordinator kann sie ergänzen
 refusal-name-of-server = { $host } ist ein Nameserver der Zone { $zone }; wählen Sie einen anderen Namen

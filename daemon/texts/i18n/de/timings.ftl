@@ -7,7 +7,7 @@ timings-lease-shorter = Die Lease wird kürzer. Ein Fachverfahren mit der Stufe 
 timings-lease-ends-first = Die Lease endet, bevor ein stummer Standort als ausgefallen gilt. Exklusive Fachverfahren stoppen also bei Unterbrechungen, die kein anderes Fachverfahren verschieben. Um das zu vermeiden, erhöhen Sie --lease.
 help-found_timings = Profil der Zeiten: standard (eine Pause von 6 s verschiebt nichts) oder quick (ein Standort gilt nach 2 s als ausgefallen) (Vorgabe: standard).
 help-timings-set_profile = Die Zeiten eines Profils übernehmen: standard oder quick. Andere Optionen haben Vorrang.
-upgrade-format-7 = Betreiber können ankündigen, dass ein Knoten bis zu 30 Minuten abwesend ist. Abrechnungen weisen nicht gemessene Zeit aus. Die Zeiten bleiben, wie sie sind.
+upgrade-format-7 = Betreiber können ankündigen, dass ein Knoten bis zu 30 Minuten abwesend ist. Abrechnungen weisen nicht gemessene Zeit aus. DNS-Zonen können ACME-Aliase haben, und Schlüssel mit „_“ im Namen. Die Zeiten bleiben, wie sie sind.
 
 kind-absences = Abwesenheiten von Knoten
 help-node-away = Die Abwesenheit eines Knotens Ihres Standorts ankündigen, damit ein Neustart nichts verschiebt

@@ -103,6 +103,7 @@ delivery-foreign = workload { $workload } belongs to { $owner }; you can only co
 delivery-other-order = order { $order } is for the entry { $entry } of { $provider }, so you cannot deliver it with this file
 delivery-no-job = the delivery has no job { $job }; add it under jobs
 delivery-program-failed = { $program } has failed: { $reason }
+delivery-image-name = cannot export { $image }, because it is not the name of an image. Correct the workload, or set "images: false" in the delivery
 delivery-serving = Delivering the orders of { $entry } as copies of { $workload }. Ctrl-C stops this; the services keep running.
 delivery-retry = Next attempt in { $seconds } s.
 order-being-changed = { $state }, being changed

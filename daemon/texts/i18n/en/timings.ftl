@@ -7,7 +7,7 @@ timings-lease-shorter = The lease becomes shorter. A workload with the fence lev
 timings-lease-ends-first = The lease ends before a silent site counts as lost. So exclusive workloads stop during interruptions that move no other workload. To avoid that, raise --lease.
 help-found_timings = Profile of timings: standard (a pause of 6 s moves nothing), or quick (a site is lost after 2 s) (default: standard).
 help-timings-set_profile = Use the durations of a profile: standard or quick. Other options override them.
-upgrade-format-7 = Operators can announce that a node is away for up to 30 minutes. Statements list time that was not measured. The timings stay as they are.
+upgrade-format-7 = Operators can announce that a node is away for up to 30 minutes. Statements list time that was not measured. DNS zones can have ACME aliases, and keys with "_" in their name. The timings stay as they are.
 
 kind-absences = Absences of nodes
 help-node-away = Announce that a node of your site is away, so that a reboot moves nothing

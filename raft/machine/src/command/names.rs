@@ -10,7 +10,9 @@ use verbund_model::resource::{Address, Cluster, ClusterAddresses, DnsZone, Organ
 use super::form;
 use crate::authority::{Needed, cluster_of};
 use crate::command_context::{CommandContext, invalid, within};
-use crate::limits::{MAX_ADDRESSES, MAX_CLUSTER_ADDRESSES, MAX_NAME_SERVERS, MAX_NAMES, MAX_TTL, MAX_ZONES};
+use crate::limits::{
+    MAX_ACME_ALIASES, MAX_ADDRESSES, MAX_CLUSTER_ADDRESSES, MAX_NAME_SERVERS, MAX_NAMES, MAX_TTL, MAX_ZONES,
+};
 use crate::state::State;
 use crate::written::Written;
 
@@ -36,6 +38,12 @@ impl Written for DnsZone {
                 return Err(invalid(&field, phrase::server_needs_address()));
             }
         }
+
+        within(|| phrase::number_of("acmeAliases"), self.acme_aliases.len() as u64, MAX_ACME_ALIASES)?;
+        if let Some(host) = self.acme_aliases.keys().find(|host| self.servers.is_empty() || !host.is_in(&self.name)) {
+            return Err(invalid(&format!("acmeAliases.{host}"), phrase::alias_not_served()));
+        }
+
         let server = self.updates.as_ref().map(|updates| &updates.server);
         match server.filter(|server| server.contains('=') || server.parse::<Address>().is_err()) {
             Some(_) => Err(invalid("updates.server", phrase::not_host_and_port())),

@@ -1,7 +1,7 @@
 //! Zones, the addresses of clusters, and the DNS names of workloads.
 
 use serde_json::{Value, json};
-use verbund_model::resource::{CopyPhase, CopyReport, FailoverAuthority, Mode, ServedName, WorkloadSpec};
+use verbund_model::resource::{CopyPhase, CopyReport, DnsZone, FailoverAuthority, Mode, ServedName, WorkloadSpec};
 use verbund_model::view::Kind;
 use verbund_model::{Command, Refusal};
 
@@ -95,6 +95,60 @@ fn name_of_a_parallel_workload_leads_to_ready_copies() {
     assert_eq!(leads_to(&country), std::slice::from_ref(&cluster));
     country.find(&unreachable(cluster.as_str().trim_start_matches("c-"), 0));
     assert!(!leads_to(&country).is_empty() && !leads_to(&country).contains(&cluster));
+}
+
+/// Returns the zone `dvc.example` with one more field.
+fn zone_with(field: &str, value: Value) -> Value {
+    let servers = json!({ "ns.dvc.example": ["192.0.2.53"] });
+    json!({ "name": "dvc.example", "organisations": [], "network": "internet", "servers": servers, field: value })
+}
+
+/// Released builds cannot parse these zones.
+#[test]
+fn aliases_and_keys_with_underscores_need_format_7() {
+    let aliases = zone_with("acmeAliases", json!({ "fach.dvc.example": "_fach.amt.example" }));
+    let key = zone_with("updates", json!({ "server": "ns.example:53", "keyName": "ddns_key" }));
+
+    for zone in [aliases, key] {
+        let mut country = Country::new();
+        let (coordinator, command) = (country.f.coordinator(0), written(json!({ "zone": zone })));
+        country.f.switch_on(6);
+        assert!(matches!(country.refused_everywhere(&coordinator, command.clone()), Refusal::Malformed { .. }));
+
+        country.f.switch_on(7);
+        country.f.act(&coordinator, command);
+        let stored = restored(&country.f.state).zone_of(&name("dvc.example")).cloned();
+        assert_eq!(stored, Some(serde_json::from_value(zone).unwrap()));
+    }
+}
+
+/// Released builds refuse the field, even if it is empty.
+#[test]
+fn empty_aliases_are_refused() {
+    for empty in [json!({}), Value::Null] {
+        assert!(serde_json::from_value::<DnsZone>(zone_with("acmeAliases", empty)).is_err());
+    }
+}
+
+#[test]
+fn zone_without_aliases_keeps_its_bytes() {
+    for updates in [Value::Null, json!({ "server": "ns.example:53", "keyName": "verbund" })] {
+        let zone: DnsZone = serde_json::from_value(zone_with("updates", updates)).unwrap();
+        let updates = zone.updates.as_ref().map(|updates| (&updates.server, updates.key_name.as_str()));
+        let released = (&zone.name, &zone.organisations, &zone.network, &zone.servers, updates);
+
+        assert_eq!(postcard::to_stdvec(&zone).unwrap(), postcard::to_stdvec(&released).unwrap());
+        assert!(!zone.needs_format_7() && json!(zone).get("acmeAliases").is_none());
+    }
+}
+
+#[test]
+fn alias_must_be_for_a_name_in_the_zone() {
+    let mut country = country();
+    let zone = zone_with("acmeAliases", json!({ "fach.amt.example": "acme.amt.example" }));
+
+    let refusal = country.refused_everywhere(&country.f.coordinator(0), written(json!({ "zone": zone })));
+    assert!(refusal.to_string().contains("must be in the zone"), "{refusal}");
 }
 
 #[test]

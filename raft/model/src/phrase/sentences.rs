@@ -480,6 +480,7 @@ sentences! {
     address_of_host() "the IP address of one host";
     zone_without_servers() "no name server would answer for the zone; set servers, updates, or both";
     server_needs_address() "a name server whose name is in the zone needs an IP address";
+    alias_not_served() "the sites do not answer for this name; it must be in the zone, and the zone needs servers";
     name_without_zone(host) "no zone contains the name {host}; \"verbund get zones\" lists the zones, and a coordinator can add one";
     zone_of_others(zone, organisation) "zone {zone} does not list organisation {organisation}; a coordinator can add it";
     name_of_server(host, zone) "{host} is a name server of zone {zone}; choose another name";

@@ -1,5 +1,7 @@
 //! DNS names that lead to the clusters where a workload runs.
 
+mod stored;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
@@ -7,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Network;
-use crate::id::{ClusterName, HostName, OrgName};
+use crate::id::{ClusterName, DnsName, HostName, OrgName};
 
 /// A DNS name of a workload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -26,7 +28,8 @@ const fn default_ttl() -> u32 {
 
 /// A DNS zone in which workloads can have names.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(remote = "Self", rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(rename = "DnsZone")]
 pub struct DnsZone {
     /// Name of the zone, such as `dvc.example`.
     pub name: HostName,
@@ -42,6 +45,19 @@ pub struct DnsZone {
     /// Another name server that gets signed updates (RFC 2136). `null` if there is none.
     #[serde(default)]
     pub updates: Option<ZoneUpdates>,
+    /// For names in a delegated zone, the name in another zone that holds their ACME challenges. The name servers answer
+    /// `_acme-challenge.NAME` with a CNAME record that leads there. Needs log format 7.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "stored::some_aliases")]
+    #[schemars(with = "BTreeMap<String, String>")]
+    pub acme_aliases: BTreeMap<HostName, DnsName>,
+}
+
+impl DnsZone {
+    /// Returns true if it has ACME aliases, or a key with an underscore in its name. Both exist from log format 7 on.
+    #[must_use]
+    pub fn needs_format_7(&self) -> bool {
+        !self.acme_aliases.is_empty() || self.updates.as_ref().is_some_and(|updates| !updates.key_name.is_host_name())
+    }
 }
 
 /// A name server that gets signed updates.
@@ -50,8 +66,9 @@ pub struct DnsZone {
 pub struct ZoneUpdates {
     /// Address of the zone's primary name server, as `host:port`.
     pub server: String,
-    /// Name of the TSIG key. The key itself is a file at each site that sends updates.
-    pub key_name: HostName,
+    /// Name of the TSIG key. The key itself is a file at each site that sends updates. A name with an underscore needs log
+    /// format 7.
+    pub key_name: DnsName,
 }
 
 /// The IP addresses of a cluster's ingress.

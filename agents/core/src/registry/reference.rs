@@ -11,6 +11,7 @@ pub struct Reference {
 
 /// The registry of images whose name does not contain one.
 const HUB: &str = "docker.io";
+const HUB_HOST: &str = "registry-1.docker.io";
 
 impl Reference {
     /// Parses a name in the same way as container runtimes. Returns `None` if it is invalid.
@@ -52,7 +53,17 @@ impl Reference {
 
     /// Returns the host that serves the registry.
     pub fn host(&self) -> &str {
-        if self.registry == HUB { "registry-1.docker.io" } else { &self.registry }
+        if self.registry == HUB { HUB_HOST } else { &self.registry }
+    }
+
+    /// Returns the name with its registry, and with its digest or tag.
+    pub fn complete(&self) -> String {
+        format!("{}{}{}", self.name(), if self.digest.is_some() { '@' } else { ':' }, self.version())
+    }
+
+    /// Returns the key of the registry's login in a Docker configuration.
+    pub fn login_key(&self) -> &str {
+        if self.host() == HUB_HOST { "https://index.docker.io/v1/" } else { &self.registry }
     }
 
     /// Returns the name by which logins refer to the image.
