@@ -7,7 +7,11 @@
 //! };
 //! ```
 //!
+//! The formats of Knot are read, too.
+//!
 //! Errors never quote the file, because any word in it may be the secret.
+
+mod knot;
 
 use std::fmt;
 use std::os::unix::fs::PermissionsExt as _;
@@ -63,6 +67,8 @@ pub struct UpdateKeyError {
 enum Fault {
     File(FileError),
     NoKey,
+    /// A file `K….private` of `dnssec-keygen`, which lacks the name of the key.
+    Private,
     Syntax(usize),
     Name(usize),
     Algorithm(usize),
@@ -77,6 +83,7 @@ impl UpdateKeyError {
         match &self.fault {
             Fault::File(error) => verbund_errors::chain(error),
             Fault::NoKey => t!("config-tsig-no-key", path = path),
+            Fault::Private => t!("config-tsig-private", path = path),
             Fault::Syntax(line) => t!("config-tsig-syntax", path = path, line = *line),
             Fault::Name(line) => t!("config-tsig-name", path = path, line = *line),
             Fault::Algorithm(line) => t!("config-tsig-algorithm", path = path, line = *line),
@@ -89,6 +96,7 @@ impl UpdateKeyError {
     pub fn remedy(&self) -> String {
         match self.fault {
             Fault::File(_) => t!("config-tsig-file-remedy"),
+            Fault::Private => t!("config-tsig-private-remedy"),
             Fault::Twice(_) => t!("config-tsig-twice-remedy"),
             _ => t!("config-tsig-remedy"),
         }
@@ -138,7 +146,17 @@ fn read_private(path: &Path) -> Result<Zeroizing<Vec<u8>>, FileError> {
 }
 
 fn parse(text: &str) -> Result<Vec<UpdateKey>, Fault> {
-    let mut words = Words { rest: text.trim_start_matches('\u{feff}'), line: 1 };
+    let text = text.trim_start_matches('\u{feff}');
+    match knot::lines(text).next().map_or("", |(_, first)| first) {
+        "key:" => knot::parse_section(text),
+        first if first.starts_with("hmac-") => knot::lines(text).map(knot::parse_line).collect(),
+        first if first.starts_with("Private-key-format:") => Err(Fault::Private),
+        _ => parse_bind(text),
+    }
+}
+
+fn parse_bind(text: &str) -> Result<Vec<UpdateKey>, Fault> {
+    let mut words = Words { rest: text, line: 1 };
     let mut keys = Vec::new();
     while let Some(word) = words.next() {
         if !word.eq_ignore_ascii_case("key") {
@@ -151,8 +169,7 @@ fn parse(text: &str) -> Result<Vec<UpdateKey>, Fault> {
 
 /// Parses everything after the word `key`.
 fn parse_key(words: &mut Words<'_>) -> Result<UpdateKey, Fault> {
-    let name = words.required()?.to_ascii_lowercase();
-    let name = name.strip_suffix('.').unwrap_or(&name).parse().map_err(|_| Fault::Name(words.line))?;
+    let name = parse_name(words.required()?).ok_or(Fault::Name(words.line))?;
     words.expect("{")?;
     let (mut algorithm, mut secret) = (None, None);
     loop {
@@ -172,6 +189,10 @@ fn parse_key(words: &mut Words<'_>) -> Result<UpdateKey, Fault> {
     let (algorithm, secret) =
         (algorithm.ok_or(Fault::Algorithm(words.line))?, secret.ok_or(Fault::Secret(words.line))?);
     Ok(UpdateKey { name, algorithm, secret })
+}
+
+fn parse_name(word: &str) -> Option<DnsName> {
+    word.strip_suffix('.').unwrap_or(word).to_ascii_lowercase().parse().ok()
 }
 
 fn parse_algorithm(word: &str) -> Option<UpdateAlgorithm> {

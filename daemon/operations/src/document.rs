@@ -1,6 +1,7 @@
 //! Turns documents into commands. An error names the path of the field, what was found and what is allowed.
 
 mod chart;
+mod dns;
 mod facts;
 pub mod fixed;
 pub mod manifests;
@@ -280,6 +281,13 @@ fn written(kind: Kind, name: &str, mut spec: Value) -> Result<WrittenResource, S
         let field = format!("spec.{named_by}");
         return Err(t!("document-other-name", field = field, found = found.to_string(), wanted = name));
     }
+
+    match kind {
+        Kind::Zone => dns::zone(fields)?,
+        Kind::ClusterAddresses => dns::check_addresses(fields, "addresses")?,
+        _ => {}
+    }
+
     let mut variant = kind.as_str().to_owned();
     variant[..1].make_ascii_lowercase();
     serde_path_to_error::deserialize(json!({ variant.as_str(): spec })).map_err(|error| {

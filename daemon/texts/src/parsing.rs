@@ -1,7 +1,9 @@
 //! Translates errors about the form of a document, a query or a value to German. The parsers that report them know only
 //! English.
 
-use crate::{Lang, lang};
+use verbund_model::HostName;
+
+use crate::{Lang, lang, t};
 
 /// Templates of their messages, with the German text.
 const MESSAGES: &[(&str, &str)] = &[
@@ -98,7 +100,29 @@ pub fn parse_error(message: &str) -> String {
 /// messages do not change.
 #[must_use]
 pub fn form(message: &str) -> String {
+    let host = parts(message, "\"{}\" is not a DNS name such as {}").and_then(|parts| not_ascii(parts.first()?));
+    if let Some(advice) = host {
+        return advice;
+    }
+
     german(message).filter(|_| lang() == Lang::De).unwrap_or_else(|| english(message))
+}
+
+/// Returns the advice for a host name with umlauts. Replacing `ü` by `ue` would name another domain.
+fn not_ascii(got: &str) -> Option<String> {
+    // For letters beyond Latin-1, IDNA needs more than lower case. Errors cut names at 80 characters.
+    let is_simple = |c: char| c.is_ascii() || (c.is_alphabetic() && ('À'..='ÿ').contains(&c));
+    if got.is_ascii() || !got.chars().all(is_simple) || got.chars().count() >= 80 {
+        return None;
+    }
+
+    let label = |label: &str| match label.is_ascii() {
+        true => Some(label.to_owned()),
+        false => Some(format!("xn--{}", idna::punycode::encode_str(label)?)),
+    };
+    let labels: Vec<String> = got.to_lowercase().split('.').map(label).collect::<Option<_>>()?;
+    let ascii: HostName = labels.join(".").parse().ok()?;
+    Some(t!("document-host-not-ascii", got = got, ascii = ascii.as_str()))
 }
 
 /// Returns the library's message without names of Rust types.

@@ -41,6 +41,20 @@ fn edited_files_give_the_same_key() {
     }
 }
 
+/// Returns a key as `keymgr -t` prints it.
+fn of_knot() -> String {
+    format!("# hmac-sha256:verbund:{SECRET}\nkey:\n  - id: verbund\n    algorithm: hmac-sha256\n    secret: {SECRET}\n")
+}
+
+#[test]
+fn formats_of_knot_give_the_same_key() {
+    let edited = of_knot().replace("id: verbund", "id: \"Verbund.\" # ours").replace('\n', "\r\n");
+    for text in [of_knot(), edited, format!("hmac-sha256:verbund:{SECRET}\n")] {
+        let key = key_of(&text);
+        assert_eq!((key.name.as_str(), key.secret()), ("verbund", &b"0123456789abcdef"[..]));
+    }
+}
+
 #[test]
 fn errors_name_the_cause_and_never_the_secret() {
     for (text, cause) in [
@@ -54,6 +68,10 @@ fn errors_name_the_cause_and_never_the_secret() {
         (text().replace("==", "=!"), "needs a secret"),
         (text().replace(SECRET, "c2hvcnQ="), "at least 16 bytes"),
         (text() + &text(), "a second key named verbund"),
+        (of_knot().replace("algorithm: hmac-sha256", ""), "needs the algorithm"),
+        (of_knot().replace("secret: ", ""), "cannot parse line 5"),
+        (format!("hmac-sha256:{SECRET}"), "cannot parse line 1"),
+        (format!("Private-key-format: v1.3\nAlgorithm: 163 (HMAC_SHA256)\nKey: {SECRET}\n"), "hmac-sha256:NAME:SECRET"),
     ] {
         let said = verbund_texts::within(verbund_texts::Lang::En, || error(&text));
         assert!(said.contains(cause) && !said.to_lowercase().contains(&SECRET[..12].to_lowercase()), "{said}");

@@ -5,6 +5,10 @@ use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair};
 use data_encoding::BASE64;
 use pem::{EncodeConfig, LineEnding, Pem};
 use rcgen::{BasicConstraints, CertificateParams, DistinguishedName, DnType, IsCa, KeyPair, KeyUsagePurpose};
+use rustls::InconsistentKeys;
+use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::sign::CertifiedKey;
 use serde_json::Value;
 use time::{Duration, OffsetDateTime};
 use verbund_keys::SecretValues;
@@ -52,17 +56,49 @@ fn parameters(workload: &WorkloadName, name: &SecretName) -> CertificateParams {
 
 /// Returns the certificate and the key in a Secret from the manifests. Fails if CloudNativePG could not use them.
 pub fn given(name: &SecretName, secret: &Value) -> Result<SecretValues, Failure> {
-    let mut values = SecretValues::default();
-    for (key, label) in [(CERTIFICATE, "CERTIFICATE"), (KEY, KEY_LABEL)] {
+    let read = |key: &str, label: &str| {
         let value = secret["data"][key].as_str().and_then(|text| BASE64.decode(text.as_bytes()).ok());
-        let is_usable = |value: &Zeroizing<Vec<u8>>| pem::parse(value.as_slice()).is_ok_and(|pem| pem.tag() == label);
-        let value = value.map(Zeroizing::new).filter(is_usable).ok_or_else(|| {
+        value.map(Zeroizing::new).and_then(|value| first_block(&value, label)).ok_or_else(|| {
             Failure::new(t!("database-ca-unusable", secret = name.to_string(), key = key, label = label))
                 .remedy(t!("database-ca-unusable-remedy"))
-        })?;
-        values.insert(key.to_owned(), value);
+        })
+    };
+    let (certificate, key) = (read(CERTIFICATE, "CERTIFICATE")?, read(KEY, KEY_LABEL)?);
+
+    if is_of_another_key(&certificate, &key) {
+        let problem = t!("database-ca-other-key", secret = name.to_string());
+        return Err(Failure::new(problem).remedy(t!("database-ca-other-key-remedy")));
     }
+
+    let mut values = SecretValues::default();
+    values.insert(CERTIFICATE.to_owned(), certificate);
+    values.insert(KEY.to_owned(), key);
     Ok(values)
+}
+
+/// Returns a PEM file if its first block has this label, because CloudNativePG reads only that block. Removes the parameters that
+/// `openssl ecparam -genkey` writes before a key.
+fn first_block(file: &[u8], label: &str) -> Option<Zeroizing<Vec<u8>>> {
+    const END: &[u8] = b"-----END EC PARAMETERS-----";
+
+    let file = match pem::parse(file).ok()?.tag() {
+        "EC PARAMETERS" => {
+            file[file.windows(END.len()).position(|bytes| bytes == END)? + END.len()..].trim_ascii_start()
+        }
+        _ => file,
+    };
+    (pem::parse(file).ok()?.tag() == label).then(|| Zeroizing::new(file.to_vec()))
+}
+
+/// Returns true if the certificate contains another public key. Returns false if that cannot be checked, as for a rare curve.
+fn is_of_another_key(certificate: &[u8], key: &[u8]) -> bool {
+    let (Ok(certificate), Ok(key)) = (CertificateDer::from_pem_slice(certificate), PrivateKeyDer::from_pem_slice(key))
+    else {
+        return false;
+    };
+
+    let pair = CertifiedKey::from_der(vec![certificate], key, &rustls::crypto::aws_lc_rs::default_provider());
+    matches!(pair, Err(rustls::Error::InconsistentKeys(InconsistentKeys::KeyMismatch)))
 }
 
 #[cfg(test)]
@@ -92,11 +128,29 @@ mod tests {
         assert!(key.contents().windows(P256.len()).any(|bytes| bytes == P256));
     }
 
+    fn secret(certificate: &[u8], key: &[u8]) -> Value {
+        json!({ "data": { "ca.crt": BASE64.encode(certificate), "ca.key": BASE64.encode(key) } })
+    }
+
+    #[test]
+    fn key_of_another_certificate_is_refused() {
+        let refused = given(&name(), &secret(&created().0, &created().1)).err().unwrap().to_string();
+        assert!(refused.contains(KEY) && refused.contains(CERTIFICATE), "{refused}");
+    }
+
+    #[test]
+    fn parameters_before_the_key_are_removed() {
+        let (certificate, key) = created();
+        let parameters = b"-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
+
+        let values = given(&name(), &secret(&certificate, &[&parameters[..], &key].concat())).unwrap();
+        assert_eq!(values.iter().find(|(name, _)| *name == KEY).unwrap().1.to_vec(), key);
+    }
+
     #[test]
     fn given_authority_needs_a_certificate_and_a_sec1_key() {
         let (certificate, key) = created();
-        let secret =
-            |key: &[u8]| json!({ "data": { "ca.crt": BASE64.encode(&certificate), "ca.key": BASE64.encode(key) } });
+        let secret = |key: &[u8]| secret(&certificate, key);
         assert_eq!(given(&name(), &secret(&key)).unwrap().keys().len(), 2);
         let pkcs8 = KeyPair::generate().unwrap().serialize_pem();
         let refused = given(&name(), &secret(pkcs8.as_bytes())).err().unwrap().to_string();

@@ -26,6 +26,8 @@ database-ca-keys = das Geheimnis { $secret } ist die CA der Datenbank und brauch
 database-ca-keys-remedy = Beide Schlüssel mit „verbund secret set“ setzen. Oder das Geheimnis löschen, dann legt apply eine CA an: verbund delete secret { $secret }
 database-ca-unusable = das Secret { $secret } ist die CA der Datenbank, aber sein Schlüssel { $key } fehlt oder ist kein PEM-Block „{ $label }“
 database-ca-unusable-remedy = CloudNativePG braucht einen EC-Schlüssel im Format SEC1; „openssl ec -in ca.key“ wandelt ihn um. Oder das Secret aus den Manifesten entfernen, dann legt apply eine CA an.
+database-ca-other-key = das Secret { $secret } ist die CA der Datenbank, aber ca.key gehört nicht zu ca.crt
+database-ca-other-key-remedy = Den Schlüssel verwenden, mit dem das Zertifikat erstellt wurde. „openssl ec -pubout -in ca.key“ und „openssl x509 -pubkey -noout -in ca.crt“ müssen dasselbe ausgeben.
 
 did-apply-zone = hat die DNS-Zone { $name } für { $organisations } festgelegt
 did-apply-addresses = hat die Adressen von { $cluster } auf { $addresses } gesetzt

@@ -26,6 +26,8 @@ database-ca-keys = the secret { $secret } must be the CA of the database, with t
 database-ca-keys-remedy = Set both keys with "verbund secret set". Or delete the secret, and apply creates a CA: verbund delete secret { $secret }
 database-ca-unusable = the Secret { $secret } is the CA of the database, but its key { $key } is missing or is not a PEM block "{ $label }"
 database-ca-unusable-remedy = CloudNativePG needs an EC key in SEC1 form; "openssl ec -in ca.key" converts one. Or remove the Secret from the manifests, and apply creates a CA.
+database-ca-other-key = the Secret { $secret } is the CA of the database, but ca.key does not belong to ca.crt
+database-ca-other-key-remedy = Use the key with which the certificate was created. "openssl ec -pubout -in ca.key" and "openssl x509 -pubkey -noout -in ca.crt" must print the same.
 
 did-apply-zone = set the DNS zone { $name } for { $organisations }
 did-apply-addresses = set the addresses of { $cluster } to { $addresses }
