@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use verbund_model::resource::{Amounts, ApiKind, Data, FenceLevel, Mode, Replication, WorkloadSpec};
+use verbund_model::resource::{
+    Amounts, ApiKind, Data, DatabaseCheck, FenceLevel, Lag, Mode, Replication, Stuck, WalEnd, WorkloadSpec,
+};
 use verbund_model::{ClusterName, Document, OrgName, SecretName, WorkloadName};
 
 /// The task of the agent for a copy.
@@ -63,13 +65,43 @@ pub struct DesiredDatabase {
     pub synchronous: bool,
     /// `None` until the database has accepted writes.
     pub replication: Option<Replication>,
+    /// `None` if the log does not accept measurements yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub measuring: Option<Measuring>,
+}
+
+/// What the log knows about a database besides its replication.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Measuring {
+    /// `None` until an agent has reported a measurement.
+    pub check: Option<DatabaseCheck>,
+    /// True if the standby's cluster holds a lease. Otherwise its agent may be down, and its last report outdated.
+    pub standby_has_lease: bool,
+}
+
+impl Measuring {
+    /// Returns true unless a living agent says that the standby keeps up.
+    pub(crate) fn doubts_standby(&self) -> bool {
+        !self.standby_has_lease || self.check.as_ref().and_then(|check| check.lag) != Some(Lag::Small)
+    }
+
+    /// Returns what the log knows about a standby's database that is stuck at `end`.
+    pub(crate) fn stuck_at(&self, end: WalEnd) -> Option<Stuck> {
+        self.check.as_ref()?.stuck.filter(|stuck| stuck.end == end)
+    }
 }
 
 impl DesiredDatabase {
     /// Returns `None` for a workload without `data`.
     #[must_use]
     pub fn of(spec: &WorkloadSpec, replication: Option<&Replication>) -> Option<Self> {
-        Some(Self { data: spec.data.clone()?, synchronous: spec.rpo == 0, replication: replication.cloned() })
+        Some(Self {
+            data: spec.data.clone()?,
+            synchronous: spec.rpo == 0,
+            replication: replication.cloned(),
+            measuring: None,
+        })
     }
 }
 
@@ -88,6 +120,13 @@ impl DesiredCopy {
         let content = SecretContent::Closed { reason: "this agent is too old for spec.data; update it".to_owned() };
         let sealed_manifests = Arc::new([DesiredSecret { name, stamp: String::new(), content }]);
         Some(Self { database: None, sealed_manifests, ..self.clone() })
+    }
+
+    /// Returns the copy for an agent of a release that does not measure databases, if it needs another one.
+    #[must_use]
+    pub fn without_measuring(&self) -> Option<Self> {
+        let database = self.database.as_ref().filter(|database| database.measuring.is_some())?;
+        Some(Self { database: Some(DesiredDatabase { measuring: None, ..database.clone() }), ..self.clone() })
     }
 
     /// Returns the fence level of an exclusive copy.

@@ -167,13 +167,15 @@ pub trait Driver: Send + Sync + 'static {
         MirrorAnswers::new()
     }
 
-    /// Reads the state of a workload's database. The reading is empty if the database does not run.
+    /// Reads the state of a workload's database. The reading is empty if the database does not run. `timeout` limits the
+    /// wait for its metrics.
     fn database(
         &self,
         workload: &WorkloadName,
         data: &Data,
+        timeout: std::time::Duration,
     ) -> impl Future<Output = Result<DatabaseReading, Self::Error>> + Send {
-        let _ = (workload, data);
+        let _ = (workload, data, timeout);
         std::future::ready(Ok(DatabaseReading::default()))
     }
 

@@ -62,7 +62,8 @@ pub use action::{Act, Action, Why};
 pub use answers::{Answers, ImageQuestion};
 pub use data::{DataObject, WorkloadData};
 pub use desired::{
-    Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, SecretContent, SecretText,
+    Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, Measuring, SecretContent,
+    SecretText,
 };
 pub use driver::{ClusterEvent, Driver, LogLine, LogQuery, Measured};
 pub use dry_run::{ServerDryRun, TriedObject, TryOutcome};

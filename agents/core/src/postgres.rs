@@ -1,22 +1,30 @@
 //! Makes a workload's CloudNativePG `Cluster` follow the federation's decisions (architecture/data.md).
 //!
 //! [`Database`] decides what happens to the database in this cluster, `objects` adds the fields to its `Cluster`, [`Sample`] is
-//! what PostgreSQL reports, and [`Tracker`] derives the state of the standby from samples.
+//! what PostgreSQL reports, and [`Observer`] derives the reports to the log from samples.
 
+mod commits;
+mod fields;
+mod image;
+mod lag;
 mod objects;
+mod observer;
 mod sample;
+mod settings;
 mod tracker;
 
 use std::sync::Arc;
 
 use serde_json::Value;
 use verbund_model::ClusterName;
-use verbund_model::resource::{Data, DatabaseReport, ReplicaState, Replication};
+use verbund_model::resource::{Data, DatabaseReport, ReplicaState, Replication, Stuck};
 
+pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
-pub use self::sample::{DatabaseReading, Sample, Seen, is_hopeless, service_name};
-pub use self::tracker::Tracker;
-use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole};
+pub use self::observer::Observer;
+pub use self::sample::{DatabaseReading, Sample, Seen, Stream, is_full, is_hopeless, service_name};
+use self::tracker::Tracker;
+use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
 use crate::names;
 use crate::observed::ObservedCopy;
 
@@ -46,6 +54,17 @@ pub(crate) enum Task {
     Delete,
 }
 
+/// The state of a replica that can never catch up (data.md 5).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// The primary's agent has not compared the two databases yet.
+    Pending,
+    /// The primary has each of its rows, so it is deleted and copied again.
+    Replace,
+    /// It keeps running unchanged until its owner decides.
+    Keep(String),
+}
+
 /// The database of a copy: what the log says about it, and what is in this cluster.
 #[derive(Clone, Debug)]
 pub struct Database<'a> {
@@ -54,6 +73,8 @@ pub struct Database<'a> {
     here: &'a ClusterName,
     /// Its `Cluster`, as read from the API server.
     live: Option<Arc<Value>>,
+    /// True if the instance that is the primary within this site has no pod.
+    lacks_primary_pod: bool,
     seen: Seen,
 }
 
@@ -64,7 +85,13 @@ impl<'a> Database<'a> {
         let wanted = copy.database.as_ref()?;
         let key = key(copy, &wanted.data);
         let live = observed.objects.iter().find(|(other, _)| other.identity() == key.identity());
-        Some(Self { copy, wanted, here, live: live.map(|(_, object)| object.live.clone()), seen })
+        let live = live.map(|(_, object)| object.live.clone());
+
+        let primary = live.as_ref().and_then(|live| live["status"]["targetPrimary"].as_str());
+        let has_run = |name: &&str| live.as_ref().is_some_and(|live| live["status"]["currentPrimary"] == *name);
+        let has_pod = |name: &str| observed.pods.iter().any(|pod| pod.name == name && pod.confirmed);
+        let lacks_primary_pod = primary.filter(has_run).is_some_and(|name| !has_pod(name));
+        Some(Self { copy, wanted, here, live, lacks_primary_pod, seen })
     }
 
     /// Returns true if this cluster does not have its `Cluster`.
@@ -154,16 +181,11 @@ impl<'a> Database<'a> {
         let is_needed = !log.serving || [log.follower(), log.loss_accepted.as_ref()].contains(&Some(self.here));
         let local = self.local(log);
         let released = self.seen.released == Some(log.lineage);
-        let keep = |why: &str| {
-            let (workload, here) = (&self.copy.workload, self.here);
-            Task::Keep(format!(
-                "the database here is stopped and kept, because {why}; save what you need, then run \"verbund delete data \
-                 {workload} --cluster {here}\" to copy it again"
-            ))
-        };
+        let keep =
+            |why: &str| Task::Keep(self.way_out(&format!("the database here is stopped and kept, because {why}")));
         match local {
             Local::Absent | Local::Follows if is_needed => return Task::Follow,
-            Local::Follows if !released && !self.seen.hopeless => return Task::Follow,
+            Local::Follows if !released && self.verdict() != Some(Verdict::Replace) => return Task::Follow,
             Local::Outdated | Local::Unknown if is_needed => return waits("waiting until the primary accepts writes"),
             Local::Outdated if own.kept && !released => return keep("it may have rows that the primary lacks"),
             Local::Unknown if !released => return keep("it is not a replica of the primary"),
@@ -174,6 +196,30 @@ impl<'a> Database<'a> {
             None if local == Local::Absent => Task::Follow,
             None => Task::Delete,
         }
+    }
+
+    /// Returns what happens to a standby's database that can never catch up. Returns `None` for all others.
+    pub(crate) fn verdict(&self) -> Option<Verdict> {
+        let is_detached = self.replication()?.detached() == Some(self.here);
+        let end = self.seen.stuck_at().filter(|_| is_detached)?;
+        let keep = |why: &str| Verdict::Keep(self.way_out(&format!("the database here cannot catch up, and {why}")));
+
+        let Some(measuring) = &self.wanted.measuring else {
+            return Some(keep("is copied again by itself only with log format 7"));
+        };
+        Some(match measuring.stuck_at(end).and_then(|stuck| Some((stuck.contained?, stuck.proofs))) {
+            None => Verdict::Pending,
+            Some((false, _)) => keep("may have rows that the primary lacks"),
+            Some((true, ..=Stuck::MAX_COPIES)) => Verdict::Replace,
+            Some((true, _)) => keep("earlier copies could not either; the primary needs a larger wal_keep_size"),
+        })
+    }
+
+    fn way_out(&self, problem: &str) -> String {
+        let (workload, here) = (&self.copy.workload, self.here);
+        format!(
+            "{problem}; save what you need, then run \"verbund delete data {workload} --cluster {here}\" to copy it again"
+        )
     }
 
     /// Returns the reason if the `Cluster` must not be applied yet.
@@ -200,6 +246,20 @@ impl<'a> Database<'a> {
     }
 }
 
+/// Returns true if a database in a workload's namespace could acknowledge rows after another one was promoted (data.md 1).
+pub(crate) fn needs_lease(observed: &ObservedCopy, database: Option<&Database<'_>>) -> bool {
+    let mut clusters = observed.objects.iter().filter(|(key, _)| key.kind.group == Data::GROUP);
+    // A person could fail over to a third database, while the primary and its standby are cut off together.
+    let has_third = |log: &Replication| {
+        let mut others =
+            log.copies.iter().filter(|(name, _)| **name != log.primary && log.standby.as_ref() != Some(name));
+        others.any(|(_, copy)| copy.complete_until.is_some())
+    };
+
+    clusters.any(|(_, object)| commits::acknowledges_alone(&object.live))
+        || database.is_some_and(|one| one.is_promoted() && one.replication().is_some_and(has_third))
+}
+
 /// Returns true if the next step of a copy waits for a sample: it is starting, stopping, or its standby is joining.
 #[must_use]
 pub fn needs_frequent_samples(copy: &DesiredCopy, seen: &Seen) -> bool {
@@ -211,7 +271,11 @@ pub fn needs_frequent_samples(copy: &DesiredCopy, seen: &Seen) -> bool {
             !seen.sample.is_some_and(|sample| sample.writable) || wanted.replication.as_ref().is_some_and(joins)
         }
         DesiredRole::Stopping => true,
-        DesiredRole::Standby | DesiredRole::Gone { .. } => false,
+        DesiredRole::Standby => {
+            let follows = wanted.replication.as_ref().is_some_and(|log| log.follower().is_some());
+            follows && wanted.measuring.as_ref().is_some_and(Measuring::doubts_standby)
+        }
+        DesiredRole::Gone { .. } => false,
     }
 }
 

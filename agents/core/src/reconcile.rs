@@ -17,7 +17,7 @@ use crate::object::ObjectKey;
 use crate::observed::{NamespaceState, ObservedCopy, ObservedPod};
 use crate::readiness::with_trouble;
 use crate::render::{Context, render};
-use crate::{base, pods, secret};
+use crate::{base, pods, postgres, secret};
 
 pub(crate) use activate::conflict;
 pub use fence::{SETTLE, has_stopped, is_quiet};
@@ -105,9 +105,8 @@ impl Work<'_> {
     fn unknown(&mut self, observed: &ObservedCopy, given: Given) {
         let NamespaceState::Ours(namespace) = &observed.namespace else { return };
         let facts = Facts::read(&namespace.live);
-        // The replicas of a standby need no lease.
-        if facts.is_exclusive() && !fence::stands_by(&facts, observed) && given.right == Right::None {
-            self.fence(&facts, None, observed, &Why::NoLease);
+        if facts.is_exclusive() && given.right == Right::None {
+            self.fence_without_lease(&facts, None, observed);
         }
     }
 
@@ -160,7 +159,7 @@ impl Work<'_> {
             // Otherwise an exclusive copy that runs here would outlast its lease.
             let has_lease = matches!(given.right, Right::Held { .. } | Right::Starting);
             if let Some(facts) = facts.filter(|facts| facts.is_exclusive() && !has_lease) {
-                self.fence(facts, Some((copy, context)), observed, &Why::NoLease);
+                self.fence_without_lease(facts, Some((copy, context)), observed);
             }
             let reason = format!(
                 "epoch {} cannot start, because this cluster has already stopped it or run a later one; move the workload",
@@ -180,9 +179,8 @@ impl Work<'_> {
                     return;
                 }
                 Right::Held { .. } | Right::None => {
-                    // A standby that becomes active waits for the lease, and its replicas continue.
-                    if let Some(facts) = facts.filter(|_| !stands_by) {
-                        self.fence(facts, Some((copy, context)), observed, &Why::NoLease);
+                    if let Some(facts) = facts {
+                        self.fence_without_lease(facts, Some((copy, context)), observed);
                     }
                     let reason = "stopped, because this cluster does not hold the lease".to_owned();
                     self.report(copy.epoch, CopyPhase::Failed { reason });
@@ -245,6 +243,9 @@ impl Work<'_> {
             }
             return;
         };
+        if given.right == Right::None && postgres::needs_lease(observed, context.database) && !is_quiet(observed) {
+            return self.fence_without_lease(facts, Some((copy, context)), observed);
+        }
         self.fence(facts, Some((copy, context)), observed, &Why::Stopping);
         if !has_stopped(observed, context.database) {
             return;

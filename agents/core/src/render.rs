@@ -104,12 +104,11 @@ fn object(
     // whole object.
     let template = pods::template_mut(&key.kind, &mut body).filter(|_| copy.fence() == Some(FenceLevel::Guard));
     let lacks = template.and_then(|template| context.images.unwrap_or(&Images::default()).complete(template).err());
-    let lacks = lacks.or_else(|| references.and_then(|references| references.write(&key.kind, &mut body).err()));
     let database = context.database.filter(|database| database.data().is_cluster(&body));
+    let keeps_image = database.is_some_and(|database| database.complete(&mut body));
+    let references = references.filter(|_| !keeps_image);
+    let lacks = lacks.or_else(|| references.and_then(|references| references.write(&key.kind, &mut body).err()));
     let lacks = lacks.or_else(|| database?.lacks().map(str::to_owned));
-    if let Some(database) = database {
-        database.complete(&mut body);
-    }
     if key.namespace.is_some() {
         body["metadata"]["namespace"] = copy.workload.as_str().into();
     }

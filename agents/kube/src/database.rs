@@ -17,9 +17,13 @@ use crate::pods;
 const METRICS_PORT: u16 = 9187;
 /// Maximum size of the metrics. The exporter sorts them by name, so ours are near the end, which is kept.
 const MAX_BYTES: usize = 4 << 20;
-const METRICS_TIMEOUT: Duration = Duration::from_secs(2);
 
-pub async fn read(server: &Server, workload: &WorkloadName, data: &Data) -> Result<DatabaseReading, KubeError> {
+pub async fn read(
+    server: &Server,
+    workload: &WorkloadName,
+    data: &Data,
+    timeout: Duration,
+) -> Result<DatabaseReading, KubeError> {
     let namespace = format!("/api/v1/namespaces/{workload}");
     let (pods_path, services) = (format!("{namespace}/pods"), format!("{namespace}/services"));
     let labels = format!("cnpg.io/cluster={},cnpg.io/instanceRole=primary", data.postgres);
@@ -29,7 +33,7 @@ pub async fn read(server: &Server, workload: &WorkloadName, data: &Data) -> Resu
         return Ok(DatabaseReading::default());
     };
     let name = service_name(data);
-    let metrics = tokio::time::timeout(METRICS_TIMEOUT, metrics(server, workload, &pod));
+    let metrics = tokio::time::timeout(timeout, metrics(server, workload, &pod));
     let (metrics, service) = futures::join!(metrics, server.get(As::Workload(workload), &services, &name));
     let metrics = match metrics {
         Ok(read) => read.map_err(|error| error.to_string()),

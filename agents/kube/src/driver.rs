@@ -246,8 +246,13 @@ impl Driver for KubeDriver {
         }
     }
 
-    async fn database(&self, workload: &WorkloadName, data: &Data) -> Result<DatabaseReading, KubeError> {
-        database::read(&self.objects.server, workload, data).await
+    async fn database(
+        &self,
+        workload: &WorkloadName,
+        data: &Data,
+        timeout: std::time::Duration,
+    ) -> Result<DatabaseReading, KubeError> {
+        database::read(&self.objects.server, workload, data, timeout).await
     }
 
     async fn nudge(&self, workload: &WorkloadName, data: &Data, mark: u64) -> Result<(), KubeError> {

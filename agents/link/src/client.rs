@@ -93,7 +93,11 @@ impl Link {
 
     /// Follows the desired state of the cluster. `have` contains the workloads that have objects in the cluster.
     pub async fn watch(&self, cluster: ClusterName, have: &BTreeSet<WorkloadName>) -> Result<Watch, LinkError> {
-        let request = WatchRequest { have: have.iter().map(WorkloadName::to_string).collect(), databases: true };
+        let request = WatchRequest {
+            have: have.iter().map(WorkloadName::to_string).collect(),
+            databases: true,
+            measurements: true,
+        };
         let stream = self.client.clone().watch(request).await?.into_inner();
         Ok(Watch { stream, desired: Desired::nothing(cluster), changed: BTreeSet::new(), began: false })
     }

@@ -15,6 +15,7 @@ use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::transport::Server;
 use tonic::transport::server::Connected;
 use tonic::{Code, Request, Response, Status, Streaming};
+use verbund_agent_core::DesiredCopy;
 use verbund_identity::{LoginRequest, Subject, TrustDomain};
 use verbund_lease::Renewal;
 use verbund_model::{ClusterName, WorkloadName};
@@ -109,7 +110,12 @@ impl<D: AgentService> Agent for Agents<D> {
 
     async fn watch(&self, request: Request<WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
         let cluster = self.cluster(&request).map_err(|status| *status)?;
-        let WatchRequest { have, databases } = request.into_inner();
+        let WatchRequest { have, databases, measurements } = request.into_inner();
+        let for_older_agent: Rewrite = match (databases, measurements) {
+            (false, _) => DesiredCopy::without_database,
+            (true, false) => DesiredCopy::without_measuring,
+            (true, true) => |_| None,
+        };
         if have.len() > MAX_HAVE {
             return Err(Status::invalid_argument(format!("too many workloads; at most {MAX_HAVE} are allowed")));
         }
@@ -120,7 +126,7 @@ impl<D: AgentService> Agent for Agents<D> {
         let (sender, receiver) = mpsc::channel(64);
         let service = self.service.clone();
         tokio::spawn(async move {
-            if let Err(error) = push(&*service, &cluster, have, databases, &sender).await {
+            if let Err(error) = push(&*service, &cluster, have, for_older_agent, &sender).await {
                 let _gone = sender.send(Err(error)).await;
             }
         });
@@ -192,20 +198,23 @@ fn reply(message: &RenewalMessage) -> Result<RenewReply, serde_json::Error> {
     Ok(RenewReply { reply: Some(reply) })
 }
 
+/// Returns the form of a copy that an agent can read, if that is another one.
+type Rewrite = fn(&DesiredCopy) -> Option<DesiredCopy>;
+
 /// Sends the complete state, and then its changes, until the agent disconnects.
 async fn push<D: AgentService>(
     service: &D,
     cluster: &ClusterName,
     have: BTreeSet<WorkloadName>,
-    reads_databases: bool,
+    for_older_agent: Rewrite,
     sender: &mpsc::Sender<Result<WatchMessage, Status>>,
 ) -> Result<(), Status> {
     let mut sent = Sent::default();
     let mut known = have;
     let mut desired = service.read(cluster, &known).await.map_err(status)?;
     loop {
-        for copy in desired.workloads.values_mut().filter(|_| !reads_databases) {
-            if let Some(readable) = copy.without_database() {
+        for copy in desired.workloads.values_mut() {
+            if let Some(readable) = for_older_agent(copy) {
                 *copy = Arc::new(readable);
             }
         }

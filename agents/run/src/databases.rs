@@ -7,12 +7,13 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_agent_core::postgres::{
-    DatabaseReading, Sample, Seen, Tracker, is_hopeless, needs_frequent_samples, waits_for_operator,
+    DatabaseReading, Observer, Sample, Seen, is_full, is_hopeless, needs_frequent_samples, waits_for_operator,
+    wanted_major,
 };
 use verbund_agent_core::{DesiredCopy, DesiredDatabase, DesiredRole, Driver, LogQuery};
 use verbund_lease::Tick;
-use verbund_model::WorkloadName;
 use verbund_model::resource::{Address, DatabaseReport};
+use verbund_model::{ClusterName, WorkloadName};
 use verbund_tls::Repeats;
 
 use crate::reporting::Outbox;
@@ -26,6 +27,8 @@ const SHORT_INTERVAL: Duration = Duration::from_millis(250);
 const HURRY: Tick = 60_000;
 /// Interval at which the operator is made to check a database whose role changes, in milliseconds.
 const NUDGE_INTERVAL: Tick = 500;
+/// Least and greatest time for a sample, in milliseconds. Between them, it may take twice as long as the last one.
+const TIMEOUTS: (Tick, Tick) = (2_000, 16_000);
 const MAX_PARALLEL: usize = 16;
 /// Number of log lines to search for the reason why a replica receives nothing.
 const LOG_LINES: u32 = 30;
@@ -38,7 +41,17 @@ struct Watched {
     changed: Tick,
     sampled: Tick,
     is_running: bool,
-    tracker: Tracker,
+    /// The duration of the last sample, in milliseconds.
+    took: Tick,
+    /// The major version of PostgreSQL in the copy's manifests.
+    major: Option<u32>,
+    observer: Observer,
+}
+
+impl Watched {
+    fn timeout(&self) -> Duration {
+        Duration::from_millis(self.took.saturating_mul(2).clamp(TIMEOUTS.0, TIMEOUTS.1))
+    }
 }
 
 /// Samples each database at an interval. Never returns.
@@ -53,12 +66,15 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
                 let room = MAX_PARALLEL.saturating_sub(running.len());
                 for copy in due(&shared, &mut all, room) {
                     let mark = shared.clock.tick() / NUDGE_INTERVAL;
-                    running.push(async move { (tokio::join!(look(driver, &copy), nudge(driver, &copy, mark)).0, copy) });
+                    let watched = all.entry(copy.workload.clone()).or_default();
+                    let (timeout, major) = (watched.timeout(), watched.major);
+                    running.push(async move { (tokio::join!(look(driver, &copy, timeout, major), nudge(driver, &copy, mark)).0, copy) });
                 }
             }
             Some((looked, copy)) = running.next() => {
                 let Some(watched) = all.get_mut(&copy.workload) else { continue };
-                watched.is_running = false;
+                let (here, now) = (&shared.config.cluster, shared.clock.tick());
+                (watched.is_running, watched.took) = (false, now.saturating_sub(watched.sampled));
                 let (seen, address) = looked.unwrap_or_else(|error| (Seen { trouble: Some(error), ..Seen::default() }, None));
                 if let Some(error) = &seen.trouble
                     && watched.sampled > watched.changed + HURRY
@@ -67,7 +83,8 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
                     tracing::warn!(workload = %copy.workload, error, unlogged,
                         "cannot read the state of a database; the federation does not learn whether its standby follows");
                 }
-                for report in reports(&shared, &copy, &seen, address, &mut watched.tracker) {
+                let reports = watched.observer.see(&copy, here, &seen, now);
+                for report in reports.into_iter().chain(new_address(&copy, here, address)) {
                     outbox.database(&copy.workload, report);
                 }
                 shared.see_database(&copy, seen);
@@ -86,7 +103,7 @@ fn due(shared: &Shared, all: &mut BTreeMap<WorkloadName, Watched>, room: usize) 
     for copy in desired.workloads.values().filter(|copy| copy.database.is_some()) {
         let watched = all.entry(copy.workload.clone()).or_default();
         if !watched.copy.as_ref().is_some_and(|before| Arc::ptr_eq(before, copy)) {
-            (watched.copy, watched.changed) = (Some(copy.clone()), now);
+            (watched.copy, watched.changed, watched.major) = (Some(copy.clone()), now, wanted_major(copy));
         }
         let hurries = now < watched.changed + HURRY && needs_frequent_samples(copy, &shared.seen_database(copy));
         if !watched.is_running && (hurries || watched.sampled <= watched.changed || now >= watched.sampled + INTERVAL) {
@@ -102,18 +119,28 @@ fn due(shared: &Shared, all: &mut BTreeMap<WorkloadName, Watched>, room: usize) 
     due.into_iter().take(room).map(start).collect()
 }
 
-/// Reads the state of a database, and the address at which other sites reach it.
-async fn look<D: Driver>(driver: &D, copy: &DesiredCopy) -> Result<(Seen, Option<Address>), String> {
+/// Reads the state of a database, and the address at which other sites reach it. `major` is the version that it should have.
+async fn look<D: Driver>(
+    driver: &D,
+    copy: &DesiredCopy,
+    timeout: Duration,
+    major: Option<u32>,
+) -> Result<(Seen, Option<Address>), String> {
     // No decision about a copy that stops depends on a sample.
     let wanted = copy.database.as_ref().filter(|_| copy.role != DesiredRole::Stopping);
     let Some(DesiredDatabase { data, .. }) = wanted else { return Ok(Default::default()) };
     let (workload, failed) = (&copy.workload, |error: D::Error| error.to_string());
-    let reading = driver.database(workload, data).await.map_err(failed)?;
+    let reading = driver.database(workload, data, timeout).await.map_err(failed)?;
     let mut seen = Seen::default();
     match &reading.metrics {
         Some(Ok(metrics)) => {
             seen.sample = Sample::parse(metrics);
-            seen.trouble = seen.sample.is_none().then(|| "PostgreSQL does not answer".to_owned());
+            seen.is_full = seen.sample.is_none() && is_full(metrics);
+            seen.needs_upgrade = seen.sample.and_then(|sample| sample.end).is_some_and(|end| Some(end.major) < major);
+
+            let trouble =
+                if seen.is_full { "all connections to PostgreSQL are taken" } else { "PostgreSQL does not answer" };
+            seen.trouble = seen.sample.is_none().then(|| trouble.to_owned());
         }
         Some(Err(error)) => seen.trouble = Some(error.clone()),
         None if copy.role == DesiredRole::Standby => {
@@ -145,24 +172,8 @@ async fn cannot_catch_up<D: Driver>(driver: &D, workload: &WorkloadName, reading
     driver.logs(&query).await.is_ok_and(|lines| lines.iter().any(|line| is_hopeless(&line.text)))
 }
 
-/// Returns the observations that the log lacks.
-fn reports(
-    shared: &Shared,
-    copy: &DesiredCopy,
-    seen: &Seen,
-    address: Option<Address>,
-    tracker: &mut Tracker,
-) -> Vec<DatabaseReport> {
-    let Some(wanted) = &copy.database else { return Vec::new() };
-    let (log, mut reports) = (wanted.replication.as_ref(), Vec::new());
-    let sample = seen.sample.filter(|_| copy.role == DesiredRole::Active);
-    if sample.is_some_and(|sample| sample.writable) && log.is_none_or(|log| !log.serving) {
-        reports.push(DatabaseReport::Serving { epoch: copy.epoch });
-    }
-    let Some(log) = log else { return reports };
-    let address = address.filter(|address| log.address(&shared.config.cluster) != Some(address));
-    reports.extend(address.map(|address| DatabaseReport::Reachable { address }));
-    let state = tracker.see(log, wanted.synchronous, sample, shared.clock.tick());
-    reports.extend(state.map(|state| DatabaseReport::Standby { round: log.round, state }));
-    reports
+/// Returns a report if the log has another address.
+fn new_address(copy: &DesiredCopy, here: &ClusterName, address: Option<Address>) -> Option<DatabaseReport> {
+    let log = copy.database.as_ref()?.replication.as_ref()?;
+    address.filter(|address| log.address(here) != Some(address)).map(|address| DatabaseReport::Reachable { address })
 }

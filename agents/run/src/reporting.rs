@@ -91,7 +91,7 @@ impl Outbox {
     pub(crate) fn database(&self, workload: &WorkloadName, report: DatabaseReport) {
         let mut inner = self.inner();
         inner.databases.retain(|(name, other, submitted)| {
-            let is_replaced = name == workload && discriminant(other) == discriminant(&report) && *other != report;
+            let is_replaced = name == workload && is_same_variant(other, &report) && *other != report;
             !is_replaced && submitted.is_none_or(|submitted| submitted.elapsed() < REPEAT_DELAY)
         });
         if !inner.databases.iter().any(|(name, other, _)| name == workload && *other == report) {
@@ -282,4 +282,11 @@ fn impaired(reported: Option<&(Observation, Instant)>, reason: &str) -> Option<O
     tracing::warn!(reason, "cannot measure the cluster; no new workloads are placed here until it succeeds");
     let impairment = reason.chars().take(500).collect();
     reported.map(|(last, _)| Observation { ready: false, impairment, ..last.clone() })
+}
+
+fn is_same_variant(one: &DatabaseReport, other: &DatabaseReport) -> bool {
+    match (one, other) {
+        (DatabaseReport::Measured(one), DatabaseReport::Measured(other)) => discriminant(one) == discriminant(other),
+        _ => discriminant(one) == discriminant(other),
+    }
 }

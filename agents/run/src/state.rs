@@ -302,8 +302,10 @@ impl Shared {
     pub(crate) fn see_database(&self, copy: &DesiredCopy, seen: Seen) {
         // The position matters only before a promotion.
         let position = |sample: Sample| (!sample.writable && waits_for_operator(copy)).then_some(sample.position);
-        let decisive =
-            |seen: &Seen| (seen.sample.map(|sample| (sample.writable, position(sample))), seen.claims, seen.hopeless);
+        let decisive = |seen: &Seen| {
+            let sample = seen.sample.map(|sample| (sample.writable, sample.has_local_replica, position(sample)));
+            (sample, seen.claims, seen.stuck_at())
+        };
         let changed = decisive(&self.seen_database(copy)) != decisive(&seen);
         self.inner().databases.insert(copy.workload.clone(), ((copy.role, copy.epoch), seen));
         if changed {

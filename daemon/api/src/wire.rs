@@ -13,10 +13,13 @@ use verbund_model::{ClusterName, FederationId, KeyId, Outcome, Refusal, SiteName
 
 use crate::port::SessionInfo;
 
+/// The kinds that the last release does not know.
+const LATER_KINDS: [Kind; 2] = [Kind::NodeAbsence, Kind::DatabaseCheck];
+
 /// Returns the kinds of a watch that names none. Clients of earlier releases end such a watch at a kind that they do not know,
 /// so later kinds are sent only on request.
 pub fn watched_by_default() -> impl Iterator<Item = Kind> {
-    Kind::ALL.iter().copied().filter(|kind| *kind != Kind::NodeAbsence)
+    Kind::ALL.iter().copied().filter(|kind| !LATER_KINDS.contains(kind))
 }
 
 /// The header with the proof of who asks a question about a workload, as [`write_asked`] writes it.

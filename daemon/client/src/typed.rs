@@ -61,7 +61,7 @@ pub fn from_resource<T: serde::de::DeserializeOwned>(resource: &Resource) -> Res
         Kind::RoleBinding | Kind::Invitation | Kind::Placement | Kind::Lease | Kind::Presence => {}
         Kind::Consent | Kind::Contact | Kind::LicenceVeto | Kind::Timings | Kind::Verdict => {}
         Kind::CryptoProfile | Kind::CryptoAbility | Kind::EvidenceReview | Kind::CoordinatorName => {}
-        Kind::Replication | Kind::ClusterAddresses | Kind::SealingKey => {}
+        Kind::Replication | Kind::DatabaseCheck | Kind::ClusterAddresses | Kind::SealingKey => {}
         Kind::OrganisationKey | Kind::CatalogueVersion | Kind::Statement | Kind::NodeAbsence => {}
         _ => drop(fields.insert("name".to_owned(), json!(name))),
     }

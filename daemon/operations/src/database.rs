@@ -8,9 +8,9 @@ use serde_json::Value;
 use verbund_agent_core::ObjectKey;
 use verbund_machine::planner::{ClusterReport, Reason, Report};
 use verbund_model::WorkloadName;
-use verbund_model::resource::{ApiKind, Data, ReplicaState, Replication, Workload};
+use verbund_model::resource::{ApiKind, Data, Lag, Millis, ReplicaState, Replication, Workload};
 use verbund_model::view::Kind;
-use verbund_texts::listed;
+use verbund_texts::{age, listed, local};
 
 pub use self::connections::DatabaseConnection;
 pub use self::rows::Successor;
@@ -35,6 +35,17 @@ pub fn state(state: ReplicaState) -> String {
         ReplicaState::Streaming => t!("replica-streaming"),
         ReplicaState::Joining => t!("replica-joining"),
         ReplicaState::Current => t!("replica-current"),
+    }
+}
+
+/// Describes how far the standby is behind at `now`.
+#[must_use]
+pub fn lag(lag: Option<Lag>, now: Millis) -> String {
+    match lag {
+        Some(Lag::Small) => t!("lag-small"),
+        Some(Lag::Since(time)) => t!("lag-since", age = age(now.saturating_sub(time)), since = local(time)),
+        Some(Lag::Unknown) => t!("lag-unknown"),
+        None => t!("lag-unmeasured"),
     }
 }
 

@@ -75,7 +75,11 @@ pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -
     let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
         part(described, how.plain_secrets);
     if workload.spec.has_data_or_names() && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names()) {
-        check_format(client, &workload).await?;
+        let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
+        check_format(client, &workload, field, DATA_AND_NAMES).await?;
+    }
+    if workload.spec.failover == verbund_model::resource::FailoverAuthority::WithinRpo {
+        check_format(client, &workload, "failover: within-rpo", verbund_machine::DATABASE_CHECKS).await?;
     }
     let bound = json!([&workload.organisation, &workload.customer, without_manifests(&workload), bound]);
     let bound = Hash(Sha256::digest(bound.to_string()).into());
@@ -126,15 +130,14 @@ pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -
     Ok(Ready { workload, now, secrets: names, bound, parts, kept })
 }
 
-/// Fails if the federation has not switched on the log format that `data` and `names` need.
-async fn check_format(client: &Client, workload: &Workload) -> Result<(), Failure> {
+/// Fails if the federation has not switched on the log format that a field needs.
+async fn check_format(client: &Client, workload: &Workload, field: &str, format: u32) -> Result<(), Failure> {
     let current = client.formats().await?.switched_on;
-    if current >= DATA_AND_NAMES {
+    if current >= format {
         return Ok(());
     }
-    let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
     let name = workload.name.to_string();
-    Err(Failure::new(t!("database-format", workload = name, field = field, format = DATA_AND_NAMES, current = current))
+    Err(Failure::new(t!("database-format", workload = name, field = field, format = format, current = current))
         .remedy(t!("client-format-remedy")))
 }
 

@@ -13,7 +13,7 @@ use verbund_agent_core::{TriedObject, TryOutcome};
 use verbund_machine::planner::Report;
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{
-    CopyPhase, CopyRole, Millis, Mode, PlacedCopy, ReplicaState, Replication, Rows, ServedName,
+    CopyPhase, CopyRole, FailoverAuthority, Lag, Millis, Mode, PlacedCopy, ReplicaState, Replication, Rows, ServedName,
 };
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{age, listed, local};
@@ -178,6 +178,11 @@ impl Assessment<'_> {
             return self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-not-begun"));
         };
         let (workload, rpo, state) = (self.workload.name.clone(), self.workload.rpo, replication.state);
+        let check = self.facts.checks.get(&workload).cloned();
+        if check.as_ref().is_some_and(|check| check.skips_standby) {
+            self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-skips"));
+        }
+
         if let Some(Successor { cluster, .. }) = Successor::waiting(replication) {
             let command = format!("verbund failover {workload} --to {cluster} --accept data-loss");
             let text = move || t!("standby-data-moving", cluster = cluster.to_string(), command = command.as_str());
@@ -186,9 +191,8 @@ impl Assessment<'_> {
         match replication.standby.clone().map(|standby| (replication.rows_at(&standby), standby)) {
             None => self.warn_if(true, Subject::Data, State::DataLoss, || t!("standby-data-nowhere")),
             Some((Rows::All, _)) => self.add(Subject::Data, State::Ready, move || database::state(state)),
-            // The owner has chosen this, so `status` does not warn.
             Some(_) if rpo > 0 && state == ReplicaState::Streaming => {
-                self.add(Subject::Data, State::DataLoss, move || t!("standby-data-asynchronous", rpo = rpo));
+                self.asynchronous(check.and_then(|check| check.lag))
             }
             Some((rows, cluster)) => self.warn_if(true, Subject::Data, State::DataLoss, move || {
                 t!(
@@ -205,6 +209,24 @@ impl Assessment<'_> {
             let text = move || t!("standby-data-kept", cluster = cluster.as_str(), command = command.as_str());
             self.warn_if(blocks, Subject::Data, if blocks { State::DataLoss } else { State::Note }, text);
         }
+    }
+
+    /// The owner has chosen asynchronous replication, so `status` warns only if the lag may exceed the `rpo`.
+    fn asynchronous(&mut self, lag: Option<Lag>) {
+        let (rpo, failover, now) = (self.workload.rpo, self.workload.failover, self.facts.now);
+        let exceeds = match lag {
+            Some(Lag::Since(time)) => now.saturating_sub(time) > Millis::from(rpo) * 1_000,
+            Some(Lag::Unknown) => true,
+            Some(Lag::Small) | None => false,
+        };
+
+        self.warn_if(exceeds, Subject::Data, State::DataLoss, move || {
+            let lag = database::lag(lag, now);
+            match failover {
+                FailoverAuthority::WithinRpo => t!("standby-data-within-rpo", rpo = rpo, lag = lag),
+                _ => t!("standby-data-asynchronous", rpo = rpo, lag = lag),
+            }
+        });
     }
 
     fn volumes(&mut self, details: &Details) {

@@ -33,7 +33,7 @@ pub fn staying(workload: &Workload) -> Option<String> {
 /// Restricts failover before a workload is applied or planned. If its volumes would start empty elsewhere, only a
 /// person may move it, whatever its document says. Returns a message about that, with the alternatives.
 pub fn leave_to_a_person(workload: &mut Workload) -> Option<String> {
-    if workload.spec.failover != FailoverAuthority::Automatic {
+    if !workload.spec.failover.is_automatic() {
         return None;
     }
     let name = workload.name.to_string();
@@ -53,7 +53,7 @@ pub fn note(workload: &Workload) -> String {
     };
     let text = t!("volumes-stay", workload = name.as_str(), objects = objects);
     // An older release stored it like this.
-    if workload.spec.failover == FailoverAuthority::Automatic {
+    if workload.spec.failover.is_automatic() {
         return format!("\n{text}\n{}\n", t!("volumes-automatic"));
     }
     format!("\n{text}\n")

@@ -7,7 +7,7 @@ use verbund_agent_core::claims;
 use verbund_api::status::Notice;
 use verbund_machine::State;
 use verbund_model::WorkloadName;
-use verbund_model::resource::{FailoverAuthority, Millis};
+use verbund_model::resource::Millis;
 use verbund_texts::t;
 
 use super::notice::notice;
@@ -43,7 +43,7 @@ impl Volumes {
             };
             known.insert(workload.name.clone(), (held.version, stay));
             if stay {
-                let automatic = workload.spec.failover == FailoverAuthority::Automatic;
+                let automatic = workload.spec.failover.is_automatic();
                 if automatic { &mut moves } else { &mut asks }.add(&workload.name, held.changed);
             }
         }

@@ -101,6 +101,11 @@ fn replica(value: &Value) -> String {
     serde_json::from_value(value.clone()).map_or_else(|_| text(value), database::state)
 }
 
+fn lag(value: &Value) -> String {
+    let now = verbund_client::now();
+    serde_json::from_value(value.clone()).map_or_else(|_| text(value), |lag| database::lag(lag, now))
+}
+
 fn count(value: &Value) -> String {
     value.as_array().map_or_else(|| "-".to_owned(), |items| items.len().to_string())
 }
@@ -444,6 +449,9 @@ fn columns(kind: Kind) -> &'static [Column] {
             column!("column-standby": "/status/standby"),
             column!("column-state": "/status/state", replica),
         ],
+        Kind::DatabaseCheck => {
+            &[column!("column-standby": "/status/standby"), column!("column-lag": "/status/lag", lag)]
+        }
         Kind::Zone => &[
             column!("column-organisations": "/spec/organisations"),
             column!("column-zone-network": "/spec/network"),

@@ -25,6 +25,7 @@ pub fn facts(workload: &Workload, placement: Option<&Placement>) -> Table {
     table.fact(t!("column-standby"), standby);
     let authority = match spec.failover {
         FailoverAuthority::Automatic => t!("failover-automatic"),
+        FailoverAuthority::WithinRpo => t!("failover-within-rpo"),
         FailoverAuthority::Ask => t!("failover-ask"),
         FailoverAuthority::Manual => t!("failover-manual"),
     };

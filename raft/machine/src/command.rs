@@ -12,6 +12,7 @@ mod coordinators;
 mod copies;
 mod crypto;
 mod data_form;
+mod database_check;
 mod directive;
 mod draft;
 mod evidence;

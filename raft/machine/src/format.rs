@@ -4,7 +4,7 @@
 //! the command's format is switched on, builds that know the command must give exactly the same answer.
 
 use verbund_identity::{Statement, StatementError};
-use verbund_model::resource::Action;
+use verbund_model::resource::{Action, DatabaseReport, FailoverAuthority};
 use verbund_model::view::Kind;
 use verbund_model::{Command, WrittenResource};
 
@@ -22,8 +22,10 @@ use crate::state::State;
 /// | 4 | coordinators accept and reject evidence, and end exceptions; exceptions exist only for rules that allow them; there are tasks |
 /// | 5 | the reasons for changes and incidents that the federation opens are stored as values; several members are suspended at once, with a reason and an end, and lose their votes to others; coordinators have names; people report incidents; coordinators delete catalogue entries; a change that only adds a standby needs no emergency change |
 /// | 6 | coordinators appoint another administrator for an organisation; one approval switches on any later format; workloads have `data` and `names`; there are zones and addresses of clusters; coordinators have sealing keys, and seal exclusions for each other; there are offers, orders and statements, and keys of organisations; the name of a deleted workload stays with its owner |
-/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys |
+/// | 7 | operators announce absences of nodes; statements list time that was not measured; a recovery raises all epochs; zones have ACME aliases, and underscores in the names of keys; agents measure databases, and a database can fail over within its `rpo` |
 pub const FORMAT: u32 = 7;
+/// From this format on, agents report measurements of databases.
+pub const DATABASE_CHECKS: u32 = 7;
 /// From this format on, statements do not count time without a quorum as available.
 pub(crate) const GAPS_ARE_UNMEASURED: u32 = 7;
 /// From this format on, catalogue entries can be offers that customers order.
@@ -70,8 +72,10 @@ pub fn format_of(command: &Command) -> u32 {
         Command::Delete { kind, .. } => written_from(*kind),
         Command::ReviewEvidence { .. } | Command::EndException { .. } => 4,
         Command::OpenIncident { .. } => 5,
+        Command::ReportDatabase { report: DatabaseReport::Measured(_), .. } => DATABASE_CHECKS,
         Command::Propose { action: Action::AppointAdministrator { .. } } | Command::ReportDatabase { .. } => 6,
         Command::Order { .. } | Command::CloseMonth {} => ORDERS,
+        Command::ApplyWorkload { spec, .. } if matches!(spec.failover, FailoverAuthority::WithinRpo) => DATABASE_CHECKS,
         Command::ApplyWorkload { spec, .. } if spec.has_data_or_names() => 6,
         _ => 1,
     }
@@ -83,6 +87,7 @@ const fn written_from(kind: Kind) -> u32 {
     match kind.written_from() {
         Some(format) => format,
         None if matches!(kind, Kind::Replication | Kind::CatalogueVersion | Kind::Order | Kind::Statement) => 6,
+        None if matches!(kind, Kind::DatabaseCheck) => DATABASE_CHECKS,
         None => 4,
     }
 }

@@ -8,7 +8,7 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use verbund_model::instant::rfc3339;
-use verbund_model::resource::{ChangeKind, ChangeTicket, Incident, MaintenanceOf, Rows};
+use verbund_model::resource::{ChangeKind, ChangeTicket, Incident, MaintenanceOf, Millis, Rows};
 use verbund_model::{ClusterName, SiteName};
 
 use crate::format::REASONS_ARE_VALUES;
@@ -90,6 +90,12 @@ pub(crate) enum IncidentReason {
         cluster: ClusterName,
         standby: Rows,
     },
+    /// The workload has failed over without the rows that its database may have acknowledged in this time.
+    RowsLeftBehind {
+        cluster: ClusterName,
+        since: Millis,
+        until: Millis,
+    },
     /// A person reported it.
     Reported {
         /// In that person's words.
@@ -147,6 +153,10 @@ impl fmt::Display for IncidentReason {
                     Rows::AllButTheLast => f.write_str("the standby may lack the last rows"),
                     Rows::All => f.write_str("the standby has every row"),
                 }
+            }
+            Self::RowsLeftBehind { cluster, since, until } => {
+                let (since, until) = (rfc3339(*since), rfc3339(*until));
+                write!(f, "rows written from {since} to {until} may be missing; cluster {cluster} keeps them")
             }
             Self::NoCopy { cluster } => write!(f, "no copy may go on at cluster {cluster}"),
         }

@@ -313,6 +313,12 @@ macro_rules! kinds {
                 absences, absence: $crate::NodeId = |absence| absence.node;
                 status [] times ["until"]
             }
+            /// The measurements of a workload's database, named like the workload.
+            DatabaseCheck: $crate::resource::DatabaseCheck {
+                "database-checks", "the check of the database of workload", 72;
+                database_checks, database_check: $crate::WorkloadName = |check| check.workload.clone();
+                status ["lineage", "standby", "lag", "stuck", "upgrading", "skipsStandby"] times []
+            }
         }
     };
 }

@@ -12,6 +12,7 @@ mod catalogue;
 mod cluster;
 mod coordinator;
 mod crypto;
+mod database_check;
 mod directive;
 mod federation;
 mod finding;
@@ -45,6 +46,7 @@ pub use cluster::{
 };
 pub use coordinator::{Appointment, CoordinatorLife, CoordinatorName, SiteSignature};
 pub use crypto::{AlgorithmError, CryptoAbility, CryptoProfile, Group, NotUpwards, ProfileField, Suite};
+pub use database_check::{DatabaseCheck, Lag, Measurement, Stuck, WalEnd};
 pub use directive::{DirectiveSignature, ExcludedSite, Order, RecordedDirective, SignedDirective};
 pub use federation::{Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce, TimingsProfile};
 pub use finding::ReportedFinding;

@@ -68,7 +68,10 @@ pub(crate) struct Demand {
     pub(crate) mode: Mode,
     pub(crate) standby: Option<Standby>,
     pub(crate) priority: u16,
+    /// `within-rpo` counts as `automatic` here.
     pub(crate) failover: FailoverAuthority,
+    /// With `failover: within-rpo`, the longest time whose rows may be lost without a person, in milliseconds.
+    pub(crate) allowed_loss: Option<u64>,
     /// `data.wait` in seconds, or `None` for a workload without `data`.
     pub(crate) data_wait: Option<u32>,
 }
@@ -86,7 +89,8 @@ impl Demand {
             mode: spec.mode.clone(),
             standby: spec.standby,
             priority: spec.priority,
-            failover: spec.failover,
+            failover: if spec.failover.is_automatic() { FailoverAuthority::Automatic } else { spec.failover },
+            allowed_loss: (spec.failover == FailoverAuthority::WithinRpo).then(|| u64::from(spec.rpo) * 1_000),
             data_wait: spec.data.as_ref().map(|data| data.wait),
         }
     }

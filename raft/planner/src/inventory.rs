@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
 use verbund_model::resource::{
-    Cluster, Consent, CopyRole, Evidence, EvidenceKind, EvidenceSubject, Exception, Lease, LicenceVeto, Millis,
+    Cluster, Consent, CopyRole, Evidence, EvidenceKind, EvidenceSubject, Exception, Lag, Lease, LicenceVeto, Millis,
     Organisation, PlacedCopy, Placement, Presence, Replication, SealedSecret, Site, SiteFacts, Standing, Workload,
 };
 use verbund_model::{ClusterName, EvidenceName, ExceptionName, OrgName, PublicKey, SecretName, SiteName, WorkloadName};
@@ -46,6 +46,7 @@ pub struct Inventory {
     shapes: OrdMap<Arc<Shape>, usize>,
     pub(crate) placements: OrdMap<WorkloadName, Arc<Placement>>,
     replications: OrdMap<WorkloadName, Arc<Replication>>,
+    lags: OrdMap<WorkloadName, Lag>,
     pub(crate) reserved: OrdMap<ClusterName, Sum>,
     pub(crate) residents: OrdMap<ClusterName, OrdSet<WorkloadName>>,
     unsettled: OrdSet<WorkloadName>,
@@ -289,6 +290,18 @@ impl Inventory {
 
     pub fn remove_replication(&mut self, workload: &WorkloadName) {
         self.replications.remove(workload);
+    }
+
+    /// Sets or forgets how far the standby of a workload's database is behind.
+    pub fn put_lag(&mut self, workload: &WorkloadName, lag: Option<Lag>) {
+        match lag {
+            Some(lag) => self.lags.insert(workload.clone(), lag),
+            None => self.lags.remove(workload),
+        };
+    }
+
+    pub(crate) fn lag(&self, workload: &WorkloadName) -> Option<Lag> {
+        self.lags.get(workload).copied()
     }
 
     /// Returns the replication of a workload's database, once the database has accepted writes.

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use verbund_model::resource::{
-    Cluster, ClusterStanding, CopyRole, FailoverAuthority, FenceLevel, Mode, Placement, Site, Standing, Waiting,
-    Workload,
+    Cluster, ClusterStanding, CopyRole, FenceLevel, Mode, Placement, Site, Standing, Waiting, Workload,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, SiteName, WorkloadName};
@@ -79,8 +78,7 @@ pub fn needs(ui: &WebUi, me: &Me, silences: &Silences) -> BTreeMap<(Need, bool),
 pub fn after_loss(ui: &WebUi) -> BTreeMap<SiteName, Vec<WorkloadName>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for placement in ui.live.typed::<Placement>(Kind::Placement) {
-        let waits =
-            |one: Rc<Workload>| one.spec.failover != FailoverAuthority::Automatic || one.spec.mode == NEEDS_RECEIPT;
+        let waits = |one: Rc<Workload>| !one.spec.failover.is_automatic() || one.spec.mode == NEEDS_RECEIPT;
         if !workload_of(ui, &placement).is_some_and(waits) {
             continue;
         }

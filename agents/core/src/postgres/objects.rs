@@ -5,7 +5,9 @@ use verbund_model::ClusterName;
 use verbund_model::resource::Data;
 
 use super::Database;
-use super::sample::{PORT, QUERY, ROUND, STANDBY, service_name};
+use super::fields::{field, push, set};
+use super::sample::{PORT, QUERY, service_name};
+use super::settings::QUERIES;
 use crate::desired::DesiredCopy;
 use crate::object::{Object, ObjectKey, Origin, owner};
 use crate::{names, role};
@@ -13,21 +15,22 @@ use crate::{names, role};
 /// The entry of `externalClusters` for the first copy. It has no `application_name`, because PostgreSQL would count a running
 /// `pg_basebackup` as the standby.
 const FIRST_COPY: &str = "verbund-first-copy";
-/// Ports of an instance: PostgreSQL, its status for the operator, and its metrics.
-const INSTANCE_PORTS: [u16; 3] = [PORT, 8000, 9187];
+/// The port at which the operator controls an instance. Before CloudNativePG 1.30, it has no authentication.
+const CONTROL_PORT: u16 = 8000;
+const METRICS_PORT: u16 = 9187;
 /// The usual ports of API servers. Instances read their `Cluster` there.
 const API_PORTS: [u16; 3] = [443, 6443, 8443];
-/// Key of the query in its ConfigMap.
-const QUERIES: &str = "queries";
+/// Keeps the names of clusters apart from those of instances.
+pub(super) const SITE_PREFIX: &str = "verbund-site-";
 
 /// Returns the key of a database's `Cluster`.
 pub(crate) fn key(copy: &DesiredCopy, data: &Data) -> ObjectKey {
     ObjectKey::new(&format!("{}/v1", Data::GROUP), "Cluster", Some(copy.workload.as_str()), &data.postgres)
 }
 
-/// Returns the name of a cluster in `externalClusters` and as a standby. The prefix keeps it apart from names of instances.
+/// Returns the name of a cluster in `externalClusters` and as a standby.
 pub(super) fn site_name(cluster: &ClusterName) -> String {
-    format!("verbund-site-{cluster}")
+    format!("{SITE_PREFIX}{cluster}")
 }
 
 /// Returns the ConfigMap with the query for samples, and the NetworkPolicy for the instances.
@@ -42,11 +45,21 @@ pub(crate) fn companions(copy: &DesiredCopy) -> Vec<Object> {
     let copies = wanted.replication.iter().flat_map(|log| log.copies.values());
     let others = copies.filter_map(|copy| Some(copy.address.as_ref()?.port));
     let tcp = |port: u16| json!({ "protocol": "TCP", "port": port });
-    let egress: Vec<Value> = [PORT, 8000].into_iter().chain(API_PORTS).chain(others).map(tcp).collect();
+    let egress: Vec<Value> = [PORT, CONTROL_PORT].into_iter().chain(API_PORTS).chain(others).map(tcp).collect();
+
+    let instances = json!({ "matchLabels": { "cnpg.io/cluster": wanted.data.postgres } });
+    // A workload could give its own pods the operator's label.
+    let operator = json!({
+        "namespaceSelector": { "matchExpressions": [{ "key": names::WORKLOAD, "operator": "DoesNotExist" }] },
+        "podSelector": { "matchLabels": { "app.kubernetes.io/name": "cloudnative-pg" } },
+    });
     let policy = json!({ "spec": {
-        "podSelector": { "matchLabels": { "cnpg.io/cluster": wanted.data.postgres } },
+        "podSelector": instances,
         "policyTypes": ["Ingress", "Egress"],
-        "ingress": [{ "ports": INSTANCE_PORTS.map(tcp) }],
+        "ingress": [
+            { "ports": [tcp(PORT), tcp(METRICS_PORT)] },
+            { "ports": [tcp(CONTROL_PORT)], "from": [{ "podSelector": instances }, operator] },
+        ],
         "egress": [{ "ports": egress }],
     } });
     vec![
@@ -56,20 +69,13 @@ pub(crate) fn companions(copy: &DesiredCopy) -> Vec<Object> {
 }
 
 impl Database<'_> {
-    /// Adds the fields for replication between sites to the body of the `Cluster`.
-    pub(crate) fn complete(&self, body: &mut Value) {
+    /// Adds the fields for replication between sites to the body of the `Cluster`. Returns true if its image is now that of the
+    /// existing one, which must not be changed.
+    pub(crate) fn complete(&self, body: &mut Value) -> bool {
         let (data, log) = (self.data(), self.replication());
         let authority = data.authority().map(|name| name.to_string());
         set(body, &["spec", "certificates", "serverCASecret"], authority.clone());
         set(body, &["spec", "certificates", "clientCASecret"], authority);
-        // A demotion must not wait until clients disconnect.
-        set(body, &["spec", "smartShutdownTimeout"], 0);
-        set(body, &["spec", "monitoring", "metricsQueriesTTL"], "100ms");
-        push(
-            body,
-            &["spec", "monitoring", "customQueriesConfigMap"],
-            json!({ "name": service_name(data), "key": QUERIES }),
-        );
         set(body, &["spec", "inheritedMetadata", "labels", names::ROLE], role::BOTH);
         // Each site has its own passwords. The annotation changes the Secrets, so that a new primary sets its passwords again.
         let activation = log.map_or(self.copy.epoch, |log| log.epoch);
@@ -77,10 +83,13 @@ impl Database<'_> {
         if let Some(log) = log {
             set(body, &["metadata", "annotations", names::LINEAGE], log.lineage.to_string());
         }
+
+        self.add_settings(body);
         self.add_service(body);
         self.add_replication(body);
         self.add_bootstrap(body);
-        self.add_standby(body);
+        self.add_commit_rules(body);
+        self.keep_image(body)
     }
 
     /// Adds the Service through which other sites reach the primary, unless the manifest defines it.
@@ -145,45 +154,5 @@ impl Database<'_> {
             }
         }
         set(body, &["spec", "bootstrap"], json!({ "pg_basebackup": copy }));
-    }
-
-    /// Lets commits wait for the standby exactly while the log says so (data.md 1 and 2). A primary that is being demoted
-    /// keeps waiting (data.md 4).
-    fn add_standby(&self, body: &mut Value) {
-        let Some(log) = self.replication().filter(|_| self.is_primary()) else { return };
-        let Some(standby) = log.standby.as_ref().map(site_name) else { return };
-        set(body, &["spec", "postgresql", "parameters", STANDBY], standby.as_str());
-        if !log.state.is_synchronous() {
-            return;
-        }
-        set(body, &["spec", "postgresql", "parameters", ROUND], log.round.to_string());
-        // A commit waits for every name in the list, so no instance of this site can replace the standby.
-        let local = u64::from(body["spec"]["instances"].as_u64().is_some_and(|instances| instances > 1));
-        let synchronous = json!({
-            "method": "any", "number": 1 + local, "standbyNamesPre": [standby], "maxStandbyNamesFromCluster": local,
-            "dataDurability": "required",
-        });
-        set(body, &["spec", "postgresql", "synchronous"], synchronous);
-    }
-}
-
-/// Returns the field at a path, and creates it if necessary. Values on the way that are not objects are replaced.
-fn field<'a>(body: &'a mut Value, path: &[&str]) -> &'a mut Value {
-    path.iter().fold(body, |value, name| {
-        if !value.is_object() {
-            *value = json!({});
-        }
-        &mut value[*name]
-    })
-}
-
-fn set(body: &mut Value, path: &[&str], value: impl Into<Value>) {
-    *field(body, path) = value.into();
-}
-
-fn push(body: &mut Value, path: &[&str], item: Value) {
-    match field(body, path) {
-        Value::Array(items) => items.push(item),
-        other => *other = json!([item]),
     }
 }

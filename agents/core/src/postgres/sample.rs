@@ -3,7 +3,7 @@
 
 use data_encoding::BASE64;
 use serde_json::Value;
-use verbund_model::resource::{Address, Data};
+use verbund_model::resource::{Address, Data, Millis, WalEnd};
 
 /// The port of PostgreSQL.
 pub(super) const PORT: u16 = 5432;
@@ -13,7 +13,8 @@ pub(super) const STANDBY: &str = "verbund.standby";
 /// earlier one with the same standby.
 pub(super) const ROUND: &str = "verbund.round";
 
-/// The query, in the format of CloudNativePG's exporter. The exporter leaves out columns that are NULL.
+/// The query, in the format of CloudNativePG's exporter. The exporter leaves out columns that are NULL. Until a replica has
+/// received a message, PostgreSQL shows the start of the connection as both of its times.
 pub(super) const QUERY: &str = r#"verbund_replica:
   target_databases: [postgres]
   query: >-
@@ -24,13 +25,34 @@ pub(super) const QUERY: &str = r#"verbund_replica:
     WHERE state = 'streaming' AND application_name = current_setting('verbund.standby', true)), -1)::float8 AS flushed,
     CASE WHEN strpos(current_setting('synchronous_standby_names'), '"' || current_setting('verbund.standby', true) || '"') > 0
     THEN coalesce(nullif(current_setting('verbund.round', true), ''), '-1')::float8 ELSE -1 END AS round,
-    (SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming')::int AS receiving
+    (SELECT count(*) FROM pg_stat_wal_receiver WHERE status = 'streaming')::int AS receiving,
+    (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'checkpointer'
+    AND wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay'))::int AS reloads,
+    (SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND usename = 'streaming_replica'
+    AND application_name ~ '-[0-9]+$' AND application_name !~ '^verbund-site-')::int AS local,
+    (current_setting('fsync') = 'off' OR EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) AS setting
+    WHERE setting ~* '^synchronous_commit=(?!(on|true|yes|1|remote_apply)$)'))::int AS skips,
+    current_setting('server_version_num')::int / 10000 AS major,
+    (SELECT ('x' || left(max(name COLLATE "C"), 8))::bit(32)::int FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$') AS timeline,
+    coalesce(pg_last_wal_receive_lsn() - '0/0'::pg_lsn, -1)::float8 AS received,
+    coalesce(latest_end_lsn - '0/0'::pg_lsn, -1)::float8 AS announced,
+    coalesce(extract(epoch FROM least(last_msg_send_time, last_msg_receipt_time)) * 1000, -1)::float8 AS sent
+    FROM (SELECT) AS one LEFT JOIN pg_stat_wal_receiver AS message
+    ON message.status = 'streaming' AND last_msg_send_time <> last_msg_receipt_time
   metrics:
   - writable: {usage: GAUGE, description: 1 if the database accepts writes}
   - position: {usage: GAUGE, description: Position in the WAL that is on disk or replayed}
   - flushed: {usage: GAUGE, description: Position that the standby at the other site has on disk or -1}
   - round: {usage: GAUGE, description: Round since which commits wait for that standby or -1}
   - receiving: {usage: GAUGE, description: 1 if this replica receives WAL}
+  - reloads: {usage: GAUGE, description: 1 if the checkpointer is ready to read a new configuration}
+  - local: {usage: GAUGE, description: Number of instances at this site that stream from this one}
+  - skips: {usage: GAUGE, description: 1 if a setting lets commits return before they are on disk at the standby}
+  - major: {usage: GAUGE, description: Major version of PostgreSQL}
+  - timeline: {usage: GAUGE, description: Newest timeline in the WAL}
+  - received: {usage: GAUGE, description: Position that this replica has on disk or -1}
+  - announced: {usage: GAUGE, description: End of the WAL in the last message of the primary or -1}
+  - sent: {usage: GAUGE, description: Time of that message in milliseconds since 1970 or -1}
 "#;
 
 /// Log messages of a replica that can never catch up: the primary has deleted the WAL that it needs, or has another history.
@@ -42,7 +64,15 @@ pub fn service_name(data: &Data) -> String {
     format!("{}-sites", data.postgres)
 }
 
-/// Returns true if a line in the log of a replica shows that it must be copied again.
+/// Returns true if the metrics say that the query failed because all connections are taken.
+#[must_use]
+pub fn is_full(metrics: &str) -> bool {
+    let mut errors =
+        metrics.lines().filter(|line| line.starts_with("cnpg_errors_total{errorUserQueries=\"verbund_replica "));
+    errors.any(|line| line.contains("SQLSTATE 53300"))
+}
+
+/// Returns true if a line in the log of a replica suggests that it must be copied again. That alone never deletes it.
 #[must_use]
 pub fn is_hopeless(line: &str) -> bool {
     // Messages of client sessions name a user, and may quote any text.
@@ -50,7 +80,7 @@ pub fn is_hopeless(line: &str) -> bool {
 }
 
 /// One result of the query. Positions are bytes in the WAL.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Sample {
     pub writable: bool,
     /// A primary has everything before this position on disk, and a replica has replayed it.
@@ -61,10 +91,30 @@ pub struct Sample {
     pub round: Option<u64>,
     /// True if this replica streams from its primary.
     pub receiving: bool,
+    /// True if the checkpointer waits where it reads a new configuration. Only then does it make commits wait.
+    pub reloads: bool,
+    /// True if another instance at this site streams from this one.
+    pub has_local_replica: bool,
+    /// True if a setting lets commits return before the standby has them.
+    pub skips_standby: bool,
+    pub end: Option<WalEnd>,
+    /// `None` unless this is a replica that has received a message on its present connection.
+    pub stream: Option<Stream>,
+}
+
+/// The last message that a replica has received from its primary.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Stream {
+    /// The position that the replica has on disk.
+    pub received: u64,
+    /// The end of the primary's WAL when it sent the message.
+    pub primary_end: u64,
+    /// The time of the message, by the slower of the two clocks.
+    pub sent: Millis,
 }
 
 impl Sample {
-    /// Parses metrics in the text format of Prometheus. Returns `None` unless all values are there.
+    /// Parses metrics in the text format of Prometheus. Returns `None` if values are missing that every release has queried.
     #[must_use]
     pub fn parse(metrics: &str) -> Option<Self> {
         let value = |wanted: &str| {
@@ -74,12 +124,28 @@ impl Sample {
             let number = numbers.next()?.ok().filter(|number| number.is_finite())?;
             Some((number >= 0.0).then_some(number as u64))
         };
+        let known = |name: &str| value(name).flatten();
+        let is_set = |name: &str| known(name).is_some_and(|number| number > 0);
+
+        let (writable, position) = (known("writable")? == 1, known("position")?);
+        let received = known("received").filter(|_| !writable);
+        let end = || {
+            let (major, timeline) = (known("major")?.try_into().ok()?, known("timeline")?.try_into().ok()?);
+            Some(WalEnd { major, timeline, position: position.max(received.unwrap_or(0)) })
+        };
+        let stream = || Some(Stream { received: received?, primary_end: known("announced")?, sent: known("sent")? });
+
         Some(Self {
-            writable: value("writable")?? == 1,
-            position: value("position")??,
+            writable,
+            position,
             flushed: value("flushed")?,
             round: value("round")?,
-            receiving: value("receiving")?? > 0,
+            receiving: known("receiving")? > 0,
+            reloads: is_set("reloads"),
+            has_local_replica: is_set("local"),
+            skips_standby: is_set("skips"),
+            end: end(),
+            stream: stream(),
         })
     }
 }
@@ -129,6 +195,19 @@ pub struct Seen {
     pub claims: Option<usize>,
     /// True if its log shows that it can never catch up.
     pub hopeless: bool,
+    /// True if it gives no sample because all its connections are taken.
+    pub is_full: bool,
+    /// True if it runs an older major version than the manifest names.
+    pub needs_upgrade: bool,
     /// The lineage during which its owner requested its deletion.
     pub released: Option<u64>,
+}
+
+impl Seen {
+    /// Returns the end of the WAL of a replica that can never catch up.
+    #[must_use]
+    pub fn stuck_at(&self) -> Option<WalEnd> {
+        let sample = self.sample.filter(|sample| !sample.writable && !sample.receiving)?;
+        sample.end.filter(|_| self.hopeless || self.needs_upgrade)
+    }
 }

@@ -8,7 +8,7 @@ use super::Sample;
 const ABSENCE: u64 = 2_000;
 /// How long a connected standby may flush nothing while commits wait for it, in milliseconds.
 const STALL: u64 = 7_000;
-/// How long a new configuration may take to reach all processes of PostgreSQL, in milliseconds.
+/// How long a new configuration may take to reach the processes of PostgreSQL that are ready for it, in milliseconds.
 const RELOAD: u64 = 1_000;
 
 /// The observations of one round.
@@ -18,10 +18,22 @@ pub struct Tracker {
     previous: Option<Sample>,
     /// The time since which the standby is absent or does not advance.
     silent_since: Option<u64>,
-    /// The time since which commits wait.
-    waiting_since: Option<u64>,
-    /// A position from after that time. Every commit that did not wait is before it.
-    mark: Option<u64>,
+    /// The greatest position that the standby has had on disk.
+    flushed: u64,
+    proof: Proof,
+}
+
+/// The steps of the proof that the standby has every row.
+#[derive(Clone, Copy, Debug, Default)]
+enum Proof {
+    #[default]
+    None,
+    /// The configuration of this round has been in force since this time.
+    Configured(u64),
+    /// The checkpointer has read it, so commits wait.
+    Waiting,
+    /// Every commit that did not wait is before this position.
+    Marked(u64),
 }
 
 impl Tracker {
@@ -43,7 +55,7 @@ impl Tracker {
         let sample = sample?;
         let previous = self.previous.replace(sample);
         let Some(flushed) = sample.flushed else {
-            (self.waiting_since, self.mark) = (None, None);
+            self.proof = Proof::None;
             let is_gone = self.silent_for(now) >= ABSENCE && log.state != ReplicaState::Detached;
             return is_gone.then_some(ReplicaState::Detached);
         };
@@ -51,7 +63,10 @@ impl Tracker {
         if keeps_up || previous.is_none_or(|previous| previous.flushed != sample.flushed) {
             self.silent_since = None;
         }
+
         let waits = sample.round == Some(log.round);
+        let went_back = flushed < self.flushed;
+        self.flushed = self.flushed.max(flushed);
         match log.state {
             ReplicaState::Detached => Some(ReplicaState::Streaming),
             ReplicaState::Streaming => (synchronous && keeps_up).then_some(ReplicaState::Joining),
@@ -59,23 +74,28 @@ impl Tracker {
                 Some(ReplicaState::Streaming)
             }
             ReplicaState::Joining => {
-                self.has_everything(waits, sample.position, flushed, now).then_some(ReplicaState::Current)
+                self.proof = if waits { self.proof.next(sample, now) } else { Proof::None };
+                matches!(self.proof, Proof::Marked(mark) if flushed >= mark && !went_back)
+                    .then_some(ReplicaState::Current)
             }
-            // Somebody has changed the configuration.
-            ReplicaState::Current => (!waits).then_some(ReplicaState::Joining),
+            // Somebody has changed the configuration, or another instance has taken over at the standby's site.
+            ReplicaState::Current => (!waits || went_back).then_some(ReplicaState::Joining),
         }
     }
 
     fn silent_for(&mut self, now: u64) -> u64 {
         now.saturating_sub(*self.silent_since.get_or_insert(now))
     }
+}
 
-    fn has_everything(&mut self, waits: bool, position: u64, flushed: u64, now: u64) -> bool {
-        if !waits {
-            (self.waiting_since, self.mark) = (None, None);
-            return false;
+impl Proof {
+    fn next(self, sample: Sample, now: u64) -> Self {
+        match self {
+            Self::None => Self::Configured(now),
+            Self::Configured(since) if sample.reloads && now.saturating_sub(since) >= RELOAD => Self::Waiting,
+            // This needs a later sample, because the query may read the position before it looks at the checkpointer.
+            Self::Waiting => Self::Marked(sample.position),
+            Self::Configured(_) | Self::Marked(_) => self,
         }
-        now.saturating_sub(*self.waiting_since.get_or_insert(now)) >= RELOAD
-            && flushed >= *self.mark.get_or_insert(position)
     }
 }

@@ -16,11 +16,14 @@ use crate::mirror::Mirror;
 use crate::names;
 use crate::object::{Object, ObjectKey};
 use crate::observed::{NamespaceState, ObservedCopy, ObservedObject, ObservedPod, Since};
-use crate::postgres::Database;
+use crate::postgres::{Database, Verdict};
 use crate::readiness::{self, Readiness};
 use crate::render::{Context, DesiredObject, render};
 use crate::role::Role;
 use crate::{base, pods};
+
+const COMPARING: &str =
+    "the database here cannot catch up; waiting until the primary's agent confirms that it has every row";
 
 /// The pods that may start in a namespace.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -106,6 +109,11 @@ impl Work<'_> {
                 {
                     progress.wait(format!("waiting until the standby's {left} is removed"));
                     return self.report(copy.epoch, progress.phase(observed));
+                }
+                match context.database.and_then(Database::verdict) {
+                    Some(Verdict::Pending) => progress.wait(COMPARING.to_owned()),
+                    Some(Verdict::Keep(reason)) => progress.fail(reason),
+                    Some(Verdict::Replace) | None => {}
                 }
                 let is_closed = facts.is_none_or(|facts| facts.fenced);
                 let awaited = context.database.filter(|_| copy.role == DesiredRole::Active).and_then(Database::awaited);

@@ -10,7 +10,7 @@ use crate::action::{Act, Why};
 use crate::desired::DesiredCopy;
 use crate::facts::Facts;
 use crate::observed::{NamespaceState, ObservedCopy};
-use crate::postgres::Database;
+use crate::postgres::{self, Database};
 use crate::render::{Context, cut, render};
 use crate::{base, names};
 
@@ -80,6 +80,31 @@ impl Work<'_> {
         if let Some((copy, context)) = copy.filter(|(_, context)| spared(facts, context.database).is_some()) {
             return self.fence_all_but_replicas(facts, copy, observed, context, why);
         }
+        self.fence_all(facts, copy, observed, why);
+    }
+
+    /// Fences an exclusive copy whose cluster does not hold the lease. Replicas continue, unless one of them is a database that
+    /// acknowledges rows by itself.
+    pub(super) fn fence_without_lease(
+        &mut self,
+        facts: &Facts,
+        copy: Option<(&DesiredCopy, &Context<'_>)>,
+        observed: &ObservedCopy,
+    ) {
+        if postgres::needs_lease(observed, copy.and_then(|(_, context)| context.database)) {
+            self.fence_all(facts, copy, observed, &Why::NoLease);
+        } else if !stands_by(facts, observed) {
+            self.fence(facts, copy, observed, &Why::NoLease);
+        }
+    }
+
+    fn fence_all(
+        &mut self,
+        facts: &Facts,
+        copy: Option<(&DesiredCopy, &Context<'_>)>,
+        observed: &ObservedCopy,
+        why: &Why,
+    ) {
         if !is_fenced(facts, observed) {
             let fenced = Facts { fenced: true, standby: false, ..facts.clone() };
             let objects = vec![Arc::new(base::namespace(&fenced)), Arc::new(base::quota(&facts.workload, None))];

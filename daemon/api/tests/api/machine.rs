@@ -315,6 +315,7 @@ async fn resources_match_the_description() {
             &[Kind::EvidenceReview, Kind::Task, Kind::Suspension, Kind::CoordinatorName],
             &[Kind::Replication, Kind::Zone, Kind::ClusterAddresses, Kind::SealingKey, Kind::SealedSignature],
             &[Kind::OrganisationKey, Kind::CatalogueVersion, Kind::Order, Kind::Statement, Kind::NodeAbsence],
+            &[Kind::DatabaseCheck],
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");

@@ -353,7 +353,23 @@ fn database_reports() -> Vec<DatabaseReport> {
         DatabaseReport::Standby { round: 1, state: ReplicaState::Joining },
         DatabaseReport::Demoted { epoch: 1, token: "t".into() },
         DatabaseReport::Discarded { lineage: 1 },
+        DatabaseReport::Measured(Measurement::Lag { lineage: 1, lag: Lag::Small }),
+        DatabaseReport::Measured(Measurement::Lag { lineage: 1, lag: Lag::Since(1) }),
+        DatabaseReport::Measured(Measurement::Lag { lineage: 1, lag: Lag::Unknown }),
+        DatabaseReport::Measured(Measurement::Stuck { round: 1, end: WAL_END }),
+        DatabaseReport::Measured(Measurement::Compared { round: 1, standby: WAL_END, primary: WAL_END }),
+        DatabaseReport::Measured(Measurement::Upgrading { round: 1 }),
+        DatabaseReport::Measured(Measurement::Settings { skips_standby: true }),
     ]
+}
+
+const WAL_END: WalEnd = WalEnd { major: 17, timeline: 1, position: 1 };
+
+fn database_check() -> DatabaseCheck {
+    read(json!({
+        "workload": "w", "lineage": 1, "standby": "d", "lag": {"since": 1}, "upgrading": false, "skipsStandby": false,
+        "stuck": {"end": WAL_END, "contained": true, "proofs": 1},
+    }))
 }
 
 fn task() -> Task {
@@ -748,6 +764,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::Suspension(held(suspension())));
     objects.push(Object::CoordinatorName(held(coordinator_name())));
     objects.push(Object::Replication(held(replication())));
+    objects.push(Object::DatabaseCheck(held(database_check())));
     objects.push(Object::Zone(held(zone())));
     objects.push(Object::ClusterAddresses(held(cluster_addresses())));
     objects.push(Object::SealingKey(held(sealing_key())));

@@ -2,7 +2,7 @@
 
 use verbund_identity::{Directive, key_id};
 use verbund_machine::State;
-use verbund_model::resource::{Action, DatabaseReport, KeyOwner, SignedDirective, VoterFinding};
+use verbund_model::resource::{Action, DatabaseReport, KeyOwner, Measurement, SignedDirective, VoterFinding};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, Command, Hash, KeyId, OrgName, UserId, WorkloadName, WrittenResource};
 
@@ -231,6 +231,13 @@ fn database_told(cluster: &ClusterName, workload: &WorkloadName, report: &Databa
         DatabaseReport::Standby { state, .. } => {
             t!("did-database-standby", workload = workload, state = crate::database::state(*state))
         }
+        DatabaseReport::Measured(measurement) => match measurement {
+            Measurement::Lag { .. } => t!("did-database-lag", workload = workload, cluster = cluster),
+            Measurement::Stuck { .. } => t!("did-database-stuck", workload = workload, cluster = cluster),
+            Measurement::Compared { .. } => t!("did-database-compared", workload = workload, cluster = cluster),
+            Measurement::Upgrading { .. } => t!("did-database-upgrading", workload = workload),
+            Measurement::Settings { .. } => t!("did-database-settings", workload = workload),
+        },
         DatabaseReport::Demoted { .. } => t!("did-database-demoted", workload = workload, cluster = cluster),
         DatabaseReport::Discarded { .. } => t!("did-database-discarded", workload = workload, cluster = cluster),
     }

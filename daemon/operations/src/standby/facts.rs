@@ -9,8 +9,8 @@ use serde::de::DeserializeOwned;
 use verbund_agent_core::TriedObject;
 use verbund_machine::planner::Report;
 use verbund_model::resource::{
-    Cluster, ClusterAddresses, CopyRole, Data, DnsZone, Millis, PlacedCopy, Placement, Replication, SealedSecret,
-    ServedName, Standby, Workload,
+    Cluster, ClusterAddresses, CopyRole, Data, DatabaseCheck, DnsZone, FailoverAuthority, Millis, PlacedCopy,
+    Placement, Replication, SealedSecret, ServedName, Standby, Workload,
 };
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, HostName, OrgName, TicketName, WorkloadName};
@@ -28,6 +28,7 @@ pub struct Outline {
     pub organisation: OrgName,
     pub standby: Option<Standby>,
     pub rpo: u32,
+    pub failover: FailoverAuthority,
     pub data: Option<Data>,
     pub names: Vec<ServedName>,
 }
@@ -41,6 +42,7 @@ impl Outline {
             organisation,
             standby: spec.standby,
             rpo: spec.rpo,
+            failover: spec.failover,
             data: spec.data.clone(),
             names: spec.names.clone(),
         }
@@ -48,7 +50,7 @@ impl Outline {
 
     /// Reads the workloads that demand a standby and are not being deleted.
     pub async fn with_standby(lists: &impl Lists) -> Result<Vec<Self>, Failure> {
-        let all = lists.parts(Kind::Workload, &["organisation", "standby", "rpo", "data", "names"]).await?;
+        let all = lists.parts(Kind::Workload, &["organisation", "standby", "rpo", "failover", "data", "names"]).await?;
         let wanted = all.iter().filter(|one| !one.spec["standby"].is_null() && one.status["deleting"] != true);
         wanted.map(|one| Self::parse(one)).collect()
     }
@@ -60,6 +62,7 @@ impl Outline {
             organisation: Deserialize::deserialize(&spec["organisation"])?,
             standby: Deserialize::deserialize(&spec["standby"])?,
             rpo: Deserialize::deserialize(&spec["rpo"])?,
+            failover: Deserialize::deserialize(&spec["failover"])?,
             data: Deserialize::deserialize(&spec["data"])?,
             names: Option::deserialize(&spec["names"])?.unwrap_or_default(),
         })
@@ -74,6 +77,7 @@ pub struct Facts {
     pub clusters: Vec<Rc<Cluster>>,
     pub placements: BTreeMap<WorkloadName, Rc<Placement>>,
     pub replications: BTreeMap<WorkloadName, Rc<Replication>>,
+    pub checks: BTreeMap<WorkloadName, Rc<DatabaseCheck>>,
     pub zones: BTreeMap<HostName, Rc<DnsZone>>,
     pub addresses: BTreeMap<ClusterName, Rc<ClusterAddresses>>,
 }
@@ -92,6 +96,9 @@ impl Facts {
         let mut facts = Self { now: now(), silences, clusters, placements, ..Self::default() };
         if workloads.iter().any(|workload| workload.data.is_some()) {
             facts.replications = by_key(lists, Kind::Replication, |one: &Replication| one.workload.clone()).await?;
+            // Daemons of earlier releases do not know this kind.
+            let checks = by_key(lists, Kind::DatabaseCheck, |one: &DatabaseCheck| one.workload.clone()).await;
+            facts.checks = checks.unwrap_or_default();
         }
         if workloads.iter().any(|workload| !workload.names.is_empty()) {
             facts.zones = by_key(lists, Kind::Zone, |one: &DnsZone| one.name.clone()).await?;

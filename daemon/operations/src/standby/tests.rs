@@ -95,6 +95,22 @@ fn status_accepts_asynchronous_replication_only_with_an_rpo() {
 }
 
 #[test]
+fn status_warns_about_a_lag_above_the_rpo_and_about_commits_that_do_not_wait() {
+    let warns = |lag: Value, skips: bool| {
+        let mut scene = Scene::new(&[]);
+        scene.details.workload.spec.rpo = 30;
+        scene.replicate(replication("streaming", Some(1)));
+        let check = json!({ "workload": "fach", "lineage": 1, "lag": lag, "upgrading": false, "skipsStandby": skips });
+        scene.facts.checks.insert("fach".parse().unwrap(), Rc::new(serde_json::from_value(check).unwrap()));
+        scene.warns()
+    };
+
+    assert!(!warns(json!("small"), false) && !warns(json!({ "since": NOW - 30_000 }), false));
+    assert!(warns(json!({ "since": NOW - 31_000 }), false) && warns(json!("unknown"), false));
+    assert!(warns(json!("small"), true));
+}
+
+#[test]
 fn kept_database_names_the_command_that_deletes_it() {
     let (mut scene, mut kept) = (Scene::new(&[]), replication("detached", Some(1)));
     kept.copies.get_mut(&"sued-1".parse::<ClusterName>().unwrap()).unwrap().kept = true;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use verbund_agent_core::{Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret};
+use verbund_agent_core::{Desired, DesiredCopy, DesiredDatabase, DesiredLease, DesiredRole, DesiredSecret, Measuring};
 use verbund_lease::Terms;
-use verbund_machine::{Held, State};
+use verbund_machine::{DATABASE_CHECKS, Held, State};
 use verbund_model::resource::{Amounts, Cluster, CopyRole, Mode, PlacedCopy, Workload, WorkloadSpec};
 use verbund_model::{Document, WorkloadName};
 
@@ -33,9 +33,8 @@ impl Copies {
         for (workload, copy) in state.desired(&cluster.name) {
             let name = workload.value.name.clone();
             let WorkloadSpec { manifests, secrets, sealed_manifests, .. } = &workload.value.spec;
-            let replication = state.replication(&name).map(|held| &held.value);
             let copy = DesiredCopy {
-                database: DesiredDatabase::of(&workload.value.spec, replication),
+                database: database(state, &workload.value),
                 secrets: self.secrets.open(state, &name, secrets, opening),
                 sealed_manifests: self.sealed_manifests.open(state, &name, sealed_manifests, opening),
                 ..wanted(&workload, &copy)
@@ -87,6 +86,18 @@ fn same_but_manifests(a: &DesiredCopy, b: &DesiredCopy) -> bool {
         && a.database == b.database
         && same(&a.secrets, &b.secrets)
         && same(&a.sealed_manifests, &b.sealed_manifests)
+}
+
+fn database(state: &State, workload: &Workload) -> Option<DesiredDatabase> {
+    let replication = state.replication(&workload.name).map(|held| &held.value);
+    let database = DesiredDatabase::of(&workload.spec, replication)?;
+
+    let lease = replication.and_then(|replication| state.lease(replication.standby.as_ref()?));
+    let measuring = (state.format() >= DATABASE_CHECKS).then(|| Measuring {
+        check: state.database_check(&workload.name).map(|held| held.value.clone()),
+        standby_has_lease: lease.is_some_and(|lease| lease.value.open),
+    });
+    Some(DesiredDatabase { measuring, ..database })
 }
 
 /// Returns the copy, still without its manifests.

@@ -6,7 +6,7 @@ use verbund_api::Status;
 use verbund_api::silence::lacks_lease;
 use verbund_machine::planner::EXCEPTION_APPROVALS;
 use verbund_machine::{Held, State};
-use verbund_model::resource::{ChangeKind, CopyPhase, CopyRole, EvidenceSubject, Incident, Millis, Placement};
+use verbund_model::resource::{ChangeKind, CopyPhase, CopyRole, EvidenceSubject, Incident, Lag, Millis, Placement};
 use verbund_model::{ClusterName, OrgName};
 
 use crate::prometheus::Page;
@@ -14,6 +14,7 @@ use crate::prometheus::Page;
 pub fn metrics(page: &mut Page, state: &State, status: &Status) {
     clusters(page, state, status);
     workloads(page, state, status);
+    databases(page, state, status.now);
     awaited(page, state, status.now);
     page.gauges(
         "verbund_evidence_expiry_timestamp_seconds",
@@ -111,6 +112,24 @@ fn workloads(page: &mut Page, state: &State, status: &Status) {
          lease. unknown: the clusters where it runs do not report. waiting: it runs, but a copy is missing or should \
          run elsewhere. verbund why NAME shows what is missing, verbund logs NAME the output of its copies.",
         counts.into_iter().map(|(name, count)| (vec![("state", name.to_owned())], count)),
+    );
+}
+
+fn databases(page: &mut Page, state: &State, now: Millis) {
+    let lags = state.database_checks().filter_map(|held| {
+        let complete_until = match held.value.lag? {
+            Lag::Small => now,
+            Lag::Since(time) => time,
+            Lag::Unknown => held.changed,
+        };
+        Some((vec![("workload", held.value.workload.to_string())], now.saturating_sub(complete_until) / 1_000))
+    });
+
+    page.gauges(
+        "verbund_database_lag_seconds",
+        "How far the standby of a database is behind, as its agent has reported. 0 while it keeps up within 5 s. If the \
+         agent does not know the lag, it is at least this large. verbund describe standby NAME shows more.",
+        lags,
     );
 }
 

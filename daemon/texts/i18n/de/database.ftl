@@ -1,9 +1,11 @@
 ### Datenbanken und DNS-Namen, die einem Fachverfahren folgen.
 
 kind-replications = Replikation von Datenbanken
+kind-database-checks = Prüfungen von Datenbanken
 kind-zones = DNS-Zonen
 kind-cluster-addresses = Adressen der Cluster
 column-primary = Primary
+column-lag = Rückstand
 column-zone-network = Netz
 column-name-servers = Nameserver
 column-updates = Updates an
@@ -16,6 +18,10 @@ waiting-return = wartet bis { $until } auf die Rückkehr der ausgefallenen Kopie
 replica-detached = empfängt keine Zeilen
 replica-streaming = empfängt Zeilen asynchron
 replica-joining = synchron, holt noch auf
+lag-small = der Standby hält Schritt
+lag-since = der Standby liegt { $age } zurück: Ihm können die Zeilen seit { $since } fehlen
+lag-unknown = der Standby hält nicht Schritt; seit wann, ist nicht bekannt
+lag-unmeasured = der Rückstand wird nicht gemessen; dafür braucht es Log-Format 7 und aktualisierte Agenten
 replica-current = synchron, hat jede bestätigte Zeile
 
 database-format = { $workload }: { $field } braucht das Log-Format { $format }, aber der Verbund verwendet Format { $current }
@@ -34,6 +40,11 @@ did-apply-addresses = hat die Adressen von { $cluster } auf { $addresses } geset
 did-database-serving = hat gemeldet, dass die Datenbank von { $workload } auf { $cluster } Schreibzugriffe annimmt
 did-database-reachable = hat die Adresse { $address } für die Datenbank von { $workload } auf { $cluster } gemeldet
 did-database-standby = hat den Zustand der Standby-Datenbank von { $workload } gemeldet: { $state }
+did-database-lag = meldete den Rückstand der Datenbank von { $workload } auf { $cluster }
+did-database-stuck = meldete, dass die Datenbank von { $workload } auf { $cluster } nicht aufholen kann
+did-database-compared = verglich die Datenbank von { $workload } auf { $cluster } mit der ihres Standbys
+did-database-upgrading = trennte den Standby von { $workload } für eine neue Hauptversion von PostgreSQL
+did-database-settings = meldete, ob alle Commits von { $workload } auf den Standby warten
 did-database-demoted = hat gemeldet, dass die Datenbank von { $workload } auf { $cluster } für einen geplanten Umzug gestoppt ist
 did-database-discarded = hat die Datenbank von { $workload } auf { $cluster } verworfen, um sie neu zu kopieren
 

@@ -159,6 +159,7 @@ incident-awaits = Ihre Entscheidung ist nötig. Den Failover startet „{ $comma
 maintenance-window = { $days } von { $from } bis { $to } Uhr
 maintenance-freeze = Sperrzeit vom { $from } bis zum { $to }: { $reason }
 failover-ask = fragt zuerst einen Menschen
+failover-within-rpo = automatisch, auch mit Verlust von Zeilen innerhalb des rpo
 failover-automatic = automatisch
 failover-manual = nur, wenn ein Mensch ihn startet
 failover-may-run = Die Kopie auf { $clusters } läuft womöglich noch und nimmt Schreibzugriffe an, bis sie gestoppt ist.

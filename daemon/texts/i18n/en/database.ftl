@@ -1,9 +1,11 @@
 ### Databases and DNS names that follow a workload.
 
 kind-replications = Replication of databases
+kind-database-checks = Checks of databases
 kind-zones = DNS zones
 kind-cluster-addresses = Addresses of clusters
 column-primary = Primary
+column-lag = Lag
 column-zone-network = Network
 column-name-servers = Name servers
 column-updates = Updates to
@@ -16,6 +18,10 @@ waiting-return = waits until { $until } for the lost copy to return (data.wait)
 replica-detached = does not receive rows
 replica-streaming = receives rows asynchronously
 replica-joining = synchronous, still catching up
+lag-small = the standby keeps up
+lag-since = the standby is { $age } behind: it may lack the rows written since { $since }
+lag-unknown = the standby does not keep up, and it is not known since when
+lag-unmeasured = the lag is not measured; that needs log format 7 and updated agents
 replica-current = synchronous, has every acknowledged row
 
 database-format = { $workload }: { $field } needs log format { $format }, but the federation uses format { $current }
@@ -34,6 +40,11 @@ did-apply-addresses = set the addresses of { $cluster } to { $addresses }
 did-database-serving = reported that the database of { $workload } on { $cluster } accepts writes
 did-database-reachable = reported the address { $address } for the database of { $workload } on { $cluster }
 did-database-standby = reported the state of the standby database of { $workload }: { $state }
+did-database-lag = reported the lag of the database of { $workload } on { $cluster }
+did-database-stuck = reported that the database of { $workload } on { $cluster } cannot catch up
+did-database-compared = compared the database of { $workload } on { $cluster } with that of its standby
+did-database-upgrading = detached the standby of { $workload } for a major upgrade of PostgreSQL
+did-database-settings = reported whether all commits of { $workload } wait for the standby
 did-database-demoted = reported that the database of { $workload } on { $cluster } has stopped for a planned move
 did-database-discarded = discarded the database of { $workload } on { $cluster }, to copy it again
 

@@ -159,6 +159,7 @@ incident-awaits = Your decision is needed. To fail over, run "{ $command }". { $
 maintenance-window = { $days } from { $from } to { $to }
 maintenance-freeze = change freeze from { $from } to { $to }: { $reason }
 failover-ask = asks a person first
+failover-within-rpo = automatic, also with a loss of rows within the rpo
 failover-automatic = automatic
 failover-manual = only when a person starts it
 failover-may-run = The copy on { $clusters } may still run, and accepts writes until it is stopped.

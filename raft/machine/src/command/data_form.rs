@@ -3,10 +3,11 @@
 use serde_json::Value;
 use verbund_model::Refusal;
 use verbund_model::phrase::{self};
-use verbund_model::resource::{FenceLevel, Mode, WorkloadSpec};
+use verbund_model::resource::{FailoverAuthority, FenceLevel, Mode, WorkloadSpec};
 
 use super::form;
 use crate::command_context::invalid;
+use crate::format::DATABASE_CHECKS;
 use crate::limits::MAX_DATA_WAIT;
 
 /// Fields of a `Cluster` that agents set, or that contradict those.
@@ -20,11 +21,15 @@ const RESERVED: [&str; 8] = [
     "certificates.clientCASecret",
     "certificates.replicationTLSSecret",
 ];
+const ON: [&str; 4] = ["on", "true", "yes", "1"];
 /// Values of `synchronous_commit` with which a commit waits until the standby has it on disk.
 const WAITING_COMMITS: [&str; 5] = ["on", "true", "yes", "1", "remote_apply"];
 
 /// Checks `spec.data` and the `Cluster` that it names.
-pub(super) fn check_data(spec: &WorkloadSpec) -> Result<(), Refusal> {
+pub(super) fn check_data(spec: &WorkloadSpec, format: u32) -> Result<(), Refusal> {
+    if spec.failover == FailoverAuthority::WithinRpo && (spec.data.is_none() || spec.rpo == 0) {
+        return Err(invalid("spec.failover", phrase::within_rpo_needs_data()));
+    }
     let Some(data) = &spec.data else { return Ok(()) };
     if spec.mode != (Mode::Exclusive { fence: FenceLevel::Data }) {
         return Err(invalid("spec.mode", phrase::data_needs_fence()));
@@ -46,6 +51,9 @@ pub(super) fn check_data(spec: &WorkloadSpec) -> Result<(), Refusal> {
         let items = items.enumerate().map(|(number, item)| (format!("{field}.items[{number}]"), item));
         for (field, cluster) in items.chain([(field.clone(), &manifest)]).filter(|(_, one)| data.is_cluster(one)) {
             check_cluster(&field, &cluster["spec"], spec.rpo == 0)?;
+            if format >= DATABASE_CHECKS {
+                check_durability(&field, &cluster["spec"])?;
+            }
             found = true;
         }
     }
@@ -59,14 +67,33 @@ fn check_cluster(field: &str, spec: &Value, synchronous: bool) -> Result<(), Ref
             return Err(invalid(&format!("{field}.spec.{path}"), phrase::set_by_agents()));
         }
     }
-    // PostgreSQL ignores the case of names and values.
-    let parameters = spec["postgresql"]["parameters"].as_object().into_iter().flatten();
-    for (name, value) in parameters.filter(|(name, _)| synchronous && name.eq_ignore_ascii_case("synchronous_commit")) {
-        let value = value.as_str().map_or_else(|| value.to_string(), str::to_ascii_lowercase);
-        if !WAITING_COMMITS.contains(&value.as_str()) {
-            let field = format!("{field}.spec.postgresql.parameters.{name}");
-            return Err(form::wrong(&field, &value, phrase::waiting_commit()));
-        }
+
+    match other_value(spec, "synchronous_commit", &WAITING_COMMITS).filter(|_| synchronous) {
+        Some((name, value)) => Err(form::wrong(&parameter(field, name), &value, phrase::waiting_commit())),
+        None => Ok(()),
+    }
+}
+
+/// Refuses parameters with which the database loses rows in a crash, or cannot have a standby.
+fn check_durability(field: &str, spec: &Value) -> Result<(), Refusal> {
+    if let Some((name, value)) = other_value(spec, "fsync", &ON) {
+        return Err(form::wrong(&parameter(field, name), &value, phrase::durable_commit()));
+    }
+    if let Some((name, value)) = other_value(spec, "wal_level", &["replica", "logical"]) {
+        return Err(form::wrong(&parameter(field, name), &value, phrase::wal_for_standby()));
     }
     Ok(())
+}
+
+/// Returns the name and the value of a parameter, if that is not one of `allowed`. PostgreSQL ignores the case of both.
+fn other_value<'a>(spec: &'a Value, wanted: &str, allowed: &[&str]) -> Option<(&'a str, String)> {
+    let parameters = spec["postgresql"]["parameters"].as_object()?;
+    parameters.iter().filter(|(name, _)| name.eq_ignore_ascii_case(wanted)).find_map(|(name, value)| {
+        let value = value.as_str().map_or_else(|| value.to_string(), str::to_ascii_lowercase);
+        (!allowed.contains(&value.as_str())).then_some((name.as_str(), value))
+    })
+}
+
+fn parameter(field: &str, name: &str) -> String {
+    format!("{field}.spec.postgresql.parameters.{name}")
 }

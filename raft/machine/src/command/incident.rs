@@ -129,13 +129,23 @@ impl CommandContext<'_> {
 
     /// Opens an incident for a workload with an active copy on a cluster, unless one is open there.
     fn report(&mut self, name: &WorkloadName, cluster: &ClusterName, reason: &IncidentReason) {
-        let open = self.state.index.incidents.of(name).iter().any(|ticket| {
-            let found = self.state.find::<Incident>(ticket).map(|found| &found.value);
-            found.is_some_and(|incident| !incident.resolved && incident.cluster == *cluster && !is_reported(incident))
-        });
-        if self.is_active_at(name, cluster) && !open {
+        if self.is_active_at(name, cluster) && self.open_at(name, cluster).is_none() {
             self.open_incident(name, cluster, reason, None);
         }
+    }
+
+    /// Replaces the reason of a workload's open incident at a cluster, or opens one.
+    pub(super) fn explain(&mut self, name: &WorkloadName, cluster: &ClusterName, reason: &IncidentReason) {
+        match self.open_at(name, cluster) {
+            Some(incident) => self.put(Incident { reason: self.state.kept(reason), ..incident.clone() }),
+            None => self.open_incident(name, cluster, reason, None),
+        }
+    }
+
+    /// Returns the open incident that the federation has opened for a workload at a cluster.
+    fn open_at(&self, name: &WorkloadName, cluster: &ClusterName) -> Option<&Incident> {
+        let found = self.state.index.incidents.of(name).into_iter().filter_map(|one| self.state.find::<Incident>(&one));
+        found.map(|found| &found.value).find(|one| !one.resolved && one.cluster == *cluster && !is_reported(one))
     }
 
     /// Returns true if the cluster's site was found lost.

@@ -22,18 +22,20 @@ impl CommandContext<'_> {
     ) -> Decision {
         check_report(report)?;
         let spec = &self.existing::<Workload>(name)?.value.spec;
-        let placement = self.existing::<Placement>(name)?;
+        let (has_data, rpo) = (spec.data.is_some(), spec.rpo);
+        let placement = self.existing::<Placement>(name)?.clone();
         let unchanged = Accepted::Unchanged { version: placement.version };
         let copy = placement.value.copies.iter().find(|copy| copy.cluster == *cluster);
-        let Some(copy) = copy.filter(|_| spec.data.is_some()) else { return Ok(unchanged) };
+        let Some(copy) = copy.filter(|_| has_data) else { return Ok(unchanged) };
         let is_active = |epoch: u64| copy.role == CopyRole::Active && copy.epoch == epoch;
-        let before = self.state.find::<Replication>(name).map(|found| &found.value);
-        let mut after = match (before, report) {
+        let before = self.state.find::<Replication>(name).map(|found| found.value.clone());
+        let mut after = match (&before, report) {
             (Some(before), _) => before.clone(),
             (None, DatabaseReport::Serving { epoch }) if is_active(*epoch) => self.first(name, cluster, *epoch),
             (None, _) => return Ok(unchanged),
         };
-        let is_primary = after.primary == *cluster;
+
+        let (is_primary, mut is_measured) = (after.primary == *cluster, false);
         match report {
             DatabaseReport::Reachable { address } => {
                 after.copies.entry(cluster.clone()).or_default().address = Some(address.clone());
@@ -43,7 +45,7 @@ impl CommandContext<'_> {
             }
             DatabaseReport::Standby { round, state } if is_primary && is_active(after.epoch) => {
                 let skips = *state == ReplicaState::Current && after.state != ReplicaState::Joining;
-                let unwanted = state.is_synchronous() && spec.rpo > 0;
+                let unwanted = state.is_synchronous() && rpo > 0;
                 if *round == after.round && after.serving && after.standby.is_some() && !skips && !unwanted {
                     self.set_state(&mut after, *state);
                 }
@@ -58,13 +60,18 @@ impl CommandContext<'_> {
                     (own.complete_until, own.kept) = (None, false);
                 }
             }
+            DatabaseReport::Measured(measurement) => {
+                is_measured = self.record_measurement(&mut after, cluster, *measurement);
+            }
             _ => {}
         }
         self.follow_placement(&mut after, &placement.value);
-        if before == Some(&after) {
+
+        if before.as_ref() != Some(&after) {
+            self.put_replication(after);
+        } else if !is_measured {
             return Ok(unchanged);
         }
-        self.put(after);
         Ok(self.changed())
     }
 
@@ -85,7 +92,7 @@ impl CommandContext<'_> {
         }
     }
 
-    fn set_state(&self, replication: &mut Replication, state: ReplicaState) {
+    pub(super) fn set_state(&self, replication: &mut Replication, state: ReplicaState) {
         if replication.state == state {
             return;
         }
@@ -118,7 +125,7 @@ impl CommandContext<'_> {
             self.state.find::<Placement>(name),
             self.state.find::<Replication>(name),
         ) else {
-            return self.delete::<Replication>(name);
+            return self.delete_replication(name);
         };
         let mut after = before.value.clone();
         self.follow_placement(&mut after, &placement.value);
@@ -126,7 +133,9 @@ impl CommandContext<'_> {
             self.set_state(&mut after, ReplicaState::Streaming);
         }
         if after != before.value {
-            self.put(after);
+            let before = before.value.clone();
+            self.report_lost_rows(&before, &after);
+            self.put_replication(after);
         }
     }
 
@@ -161,7 +170,7 @@ impl CommandContext<'_> {
 
     fn promote(&self, replication: &mut Replication, cluster: &ClusterName, is_failover: bool) {
         let planned = replication.heir() == Some(cluster) && replication.loss_accepted.is_none() && !is_failover;
-        let has_all = replication.current() == Some(cluster);
+        let has_all = replication.current() == Some(cluster) && !self.skips_standby(replication);
         replication.copies.entry(replication.primary.clone()).or_default().complete_until = Some(self.now);
         self.set_state(replication, ReplicaState::Detached);
         (replication.primary, replication.serving) = (cluster.clone(), false);
@@ -202,7 +211,7 @@ impl CommandContext<'_> {
         let waits = |one: &&Replication| one.promotion_token().is_some() && to == Some(&one.primary);
         let Some(mut replication) = found.filter(waits).cloned() else { return false };
         self.fork(&mut replication, false);
-        self.put(replication);
+        self.put_replication(replication);
         true
     }
 

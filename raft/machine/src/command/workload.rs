@@ -3,7 +3,7 @@
 use verbund_model::phrase::{self};
 use verbund_model::resource::{
     Cause, ChangeTicket, Consent, CopyRole, Exception, FenceLevel, Incident, LicenceVeto, Millis, Mode, Organisation,
-    Placement, Replication, SealedSecret, Workload,
+    Placement, SealedSecret, Workload,
 };
 use verbund_model::{Accepted, Hash, OrgName, Refusal, TicketName, WorkloadName};
 use verbund_planner::{Inventory, Plan, Request};
@@ -49,7 +49,7 @@ impl CommandContext<'_> {
             self.delete::<Consent>(name);
         }
         if new_database {
-            self.delete::<Replication>(name);
+            self.delete_replication(name);
         }
         self.state.ordered_consent(name).into_iter().for_each(|consent| self.put(consent));
         self.put(workload);

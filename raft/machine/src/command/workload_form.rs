@@ -40,7 +40,7 @@ impl State {
         for (at, document) in spec.manifests.iter().enumerate() {
             check_manifest(name, spec, &format!("spec.manifests[{at}]"), document)?;
         }
-        check_data(spec)
+        check_data(spec, self.format())
     }
 
     fn check_requirements(&self, wanted: &Requirements) -> Result<(), Refusal> {

@@ -50,8 +50,8 @@ pub fn start(country: &mut Country, workload: &str, wanted: WorkloadSpec) -> Str
 /// A country in which the database of the workload `w` accepts writes.
 pub struct Scene {
     pub country: Country,
-    primary: String,
-    standby: String,
+    pub primary: String,
+    pub standby: String,
 }
 
 impl Scene {
@@ -59,7 +59,7 @@ impl Scene {
         Self::at_format(verbund_machine::FORMAT, wanted)
     }
 
-    fn at_format(format: u32, wanted: WorkloadSpec) -> Self {
+    pub fn at_format(format: u32, wanted: WorkloadSpec) -> Self {
         let mut country = Country::new();
         country.f.switch_on(format);
         let primary = start(&mut country, "w", wanted);
@@ -85,7 +85,7 @@ impl Scene {
     }
 
     /// The primary reports these states of its standby, one after the other.
-    fn observe(&mut self, states: &[ReplicaState]) {
+    pub fn observe(&mut self, states: &[ReplicaState]) {
         for state in states {
             let log = self.log();
             assert!(
@@ -101,25 +101,25 @@ impl Scene {
     }
 
     /// The primary's site is lost, and its lease ends.
-    fn lose_primary_for_good(&mut self) {
+    pub fn lose_primary_for_good(&mut self) {
         let primary = self.primary.clone();
         self.lose(&primary);
         self.country.find(&ended(&primary, 1));
     }
 
-    fn active(&self) -> Option<String> {
+    pub fn active(&self) -> Option<String> {
         self.country.active("w").first().map(|copy| copy.cluster.to_string())
     }
 
-    fn waiting(&self) -> Option<Waiting> {
+    pub fn waiting(&self) -> Option<Waiting> {
         self.country.placement("w").waiting
     }
 
-    fn kept(&self, cluster: &str) -> bool {
+    pub fn kept(&self, cluster: &str) -> bool {
         self.log().copies[&name::<ClusterName>(cluster)].kept
     }
 
-    fn incident(&self) -> (Incident, String) {
+    pub fn incident(&self) -> (Incident, String) {
         let state = &self.country.f.state;
         let incident = state.incidents().map(|held| held.value.clone()).find(|one| !one.resolved).unwrap();
         let reason = state.get(Kind::Incident, incident.name.as_str()).unwrap().spec["reason"].to_string();
@@ -130,7 +130,7 @@ impl Scene {
         self.country.f.act(&self.country.ada(), command);
     }
 
-    fn refused(&mut self, command: Command) -> String {
+    pub fn refused(&mut self, command: Command) -> String {
         self.country.refused_everywhere(&self.country.ada(), command).to_string()
     }
 
@@ -144,7 +144,7 @@ fn failover(accept_loss: bool) -> Command {
     Command::Failover { workload: name("w"), to: None, accept_loss }
 }
 
-fn drill() -> Command {
+pub fn drill() -> Command {
     Command::StartDrill { workload: name("w"), emergency: None }
 }
 

@@ -11,6 +11,7 @@ mod bytes;
 mod coordinators;
 mod country;
 mod crypto;
+mod database_checks;
 mod databases;
 mod drafts;
 mod exclusions;

@@ -3,7 +3,8 @@
 use serde_json::json;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{
-    Consent, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, LicenceVeto, Mode, UserRole,
+    Consent, DatabaseReport, Evidence, EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, LicenceVeto,
+    Measurement, Mode, UserRole,
 };
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Command, Outcome};
@@ -76,7 +77,12 @@ fn of_everything() -> Country {
     country.f.act(&second, Command::Approve { subject });
     country.f.switch_all_on();
     crate::names::name_one(&mut country);
-    crate::databases::start(&mut country, "d", crate::databases::with_data());
+    let primary = crate::databases::start(&mut country, "d", crate::databases::with_data());
+    let report = DatabaseReport::Measured(Measurement::Settings { skips_standby: true });
+    country.f.act(
+        &country.agent(&primary),
+        Command::ReportDatabase { cluster: name(&primary), workload: name("d"), report },
+    );
     let (organisation, contact) = (name("kost"), Some("Leitstelle".to_owned()));
     country.f.act(&ada, Command::UpdateOrganisation { organisation, display_name: None, contact });
     country.f.act(&first, Command::ReviewEvidence { name: name("c5-nord"), accepted: true, reason: String::new() });

@@ -473,6 +473,9 @@ sentences! {
     name_of_database() "the name of a CloudNativePG Cluster in the manifests that are not sealed";
     set_by_agents() "Verbund sets up replication and certificates of this database; remove the field";
     waiting_commit() "on or remote_apply, because with rpo 0 each commit must wait for the standby";
+    durable_commit() "on, because otherwise a crash loses acknowledged rows";
+    wal_for_standby() "replica or logical, because otherwise the database cannot have a standby";
+    within_rpo_needs_data() "within-rpo needs a database in data, and an rpo above 0; otherwise use automatic";
     lacks_data(cluster, workload) "cluster {cluster} does not have the database of workload {workload}; it can move to its standby once that receives rows";
     rows_missing_since(cluster, since) "the database at cluster {cluster} lacks the rows written since {since}; accept the loss, or wait for the old copy";
     last_rows_missing(cluster) "the database at cluster {cluster} may lack the last rows, because commits did not wait for it; accept the loss, or wait for the old copy";

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Address, Millis};
+use super::{Address, Measurement, Millis};
 use crate::id::{ClusterName, SecretName, WorkloadName};
 
 /// A database that follows the workload to its standby.
@@ -210,4 +210,6 @@ pub enum DatabaseReport {
         /// The lineage that the agent has seen in the log.
         lineage: u64,
     },
+    /// A measurement of the database.
+    Measured(Measurement),
 }

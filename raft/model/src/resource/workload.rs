@@ -50,6 +50,16 @@ pub enum FailoverAuthority {
     Ask,
     /// The workload waits until a person requests a failover. No incident asks for it.
     Manual,
+    /// Like `automatic`. A database also fails over by itself if it is proven to lose the rows of at most `rpo` seconds.
+    WithinRpo,
+}
+
+impl FailoverAuthority {
+    /// Returns true if the workload can fail over without a person.
+    #[must_use]
+    pub const fn is_automatic(self) -> bool {
+        matches!(self, Self::Automatic | Self::WithinRpo)
+    }
 }
 
 /// A reserved place for a failover.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use verbund_model::resource::{
-    Cause, CopyRole, FailoverAuthority, FenceLevel, Mode, PlacedCopy, ReplicaState, Waiting,
+    Cause, CopyRole, FailoverAuthority, FenceLevel, Lag, Mode, PlacedCopy, ReplicaState, Waiting,
 };
 
 use super::{Case, Violation};
@@ -169,7 +169,7 @@ impl Case<'_> {
         })
     }
 
-    /// Checks that a workload starts where its rows are, unless a person accepts their loss (data.md 3).
+    /// Checks that a workload starts where its rows are, unless a person or its owner accepts their loss (data.md 3).
     fn rows(&self, started: &PlacedCopy) -> Result<(), Violation> {
         let Some(replication) = self.inventory.replication(&self.placement.workload) else { return Ok(()) };
         let cluster = &started.cluster;
@@ -178,7 +178,13 @@ impl Case<'_> {
             && (replication.state == ReplicaState::Current || handed_over);
         let has_some = replication.copies.get(cluster).is_some_and(|copy| copy.complete_until.is_some());
         let accepted = self.placement.cause == Cause::Failover || replication.loss_accepted.as_ref() == Some(cluster);
-        if replication.primary == *cluster || gets_all || (has_some && accepted) {
+        let lacks_little = match (self.inventory.lag(&self.placement.workload), self.demand.allowed_loss) {
+            (Some(Lag::Since(since)), Some(allowed)) => {
+                replication.standby.as_ref() == Some(cluster) && started.since <= since.saturating_add(allowed)
+            }
+            _ => false,
+        };
+        if replication.primary == *cluster || gets_all || (has_some && (accepted || lacks_little)) {
             return Ok(());
         }
         Err(Violation::LacksData(cluster.clone()))

@@ -1,7 +1,7 @@
 //! Limits the places of a workload whose database is replicated: it runs only where its rows are (architecture/data.md).
 
 use verbund_model::ClusterName;
-use verbund_model::resource::{Cause, Millis, Replication, Waiting};
+use verbund_model::resource::{Cause, Lag, Millis, Replication, Waiting};
 
 use super::draft::Draft;
 
@@ -18,7 +18,29 @@ impl Draft<'_, '_> {
         let ordered = self.request.cause == Cause::Failover && replication.complete_until(cluster).is_some();
         let allowed =
             [Some(&replication.primary), replication.current(), replication.heir(), replication.loss_accepted.as_ref()];
-        ordered || allowed.contains(&Some(cluster))
+        ordered || allowed.contains(&Some(cluster)) || self.standby_within_rpo() == Some(cluster)
+    }
+
+    /// Returns the standby if the primary has lost its lease, and the owner allows the loss of all rows that the standby may lack.
+    fn standby_within_rpo(&self) -> Option<&ClusterName> {
+        let (replication, allowed) = (self.replication?, self.demand.allowed_loss?);
+        let Some(Lag::Since(since)) = self.workspace.inventory.lag(&self.demand.name) else { return None };
+        let standby = replication.standby.as_ref()?;
+
+        let is_usable = replication.copies.get(standby).is_some_and(|copy| copy.complete_until.is_some() && !copy.kept);
+        let has_stopped = self.open_generation(&replication.primary).is_none();
+        (is_usable && has_stopped && self.request.now.saturating_sub(since) <= allowed).then_some(standby)
+    }
+
+    /// Returns true if a standby lacks no more rows than the owner allows, and can run the workload now.
+    pub(super) fn has_standby_within_rpo(&self) -> bool {
+        self.standby_within_rpo().is_some_and(|standby| self.unfit(standby, &[]).is_none())
+    }
+
+    /// Returns true if the standby's agent has reported that its database does not keep up, or does not answer.
+    pub(super) fn standby_is_behind(&self) -> bool {
+        self.replication.is_some()
+            && self.workspace.inventory.lag(&self.demand.name).is_some_and(|lag| lag != Lag::Small)
     }
 
     /// Returns true if the copy at `old` cannot commit once the standby at `new` is promoted, and nobody should wait for it

@@ -43,7 +43,7 @@ fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLe
         return Ok(());
     }
     let is_lost = draft.is_lost(serving) || (!leased && draft.unfit(serving, &[]).is_some());
-    if is_lost && draft.may_replace() && draft.has_current_standby() {
+    if is_lost && draft.may_replace() && (draft.has_current_standby() || draft.has_standby_within_rpo()) {
         match draft.waits_until() {
             Some(until) => draft.wait(Waiting::Return { until }),
             None => draft.stop(serving),
@@ -103,6 +103,10 @@ fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> R
     }
     if let Some(refused) = draft.unfit(&target, &[]) {
         return Err(refused);
+    }
+    // The old primary would stop, and the new one would wait for its last rows.
+    if serving.is_some() && draft.request.cause != Cause::Failover && draft.standby_is_behind() {
+        return Err(Refused::LacksData { cluster: target });
     }
     if let Some(other) = draft.placement.target.take_if(|other| *other != target) {
         // The place that was requested before is free again, if it was reserved only for this move.

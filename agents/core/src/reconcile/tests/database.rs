@@ -3,13 +3,27 @@
 use data_encoding::BASE64;
 use serde_json::Value;
 use verbund_model::ClusterName;
-use verbund_model::resource::{Data, DatabaseCopy, DatabaseReport, FenceLevel, Mode, ReplicaState, Replication};
+use verbund_model::resource::{
+    Data, DatabaseCopy, DatabaseReport, FenceLevel, Mode, ReplicaState, Replication, Stuck, WalEnd,
+};
 
 use super::*;
-use crate::desired::DesiredDatabase;
+use crate::desired::{DesiredDatabase, Measuring};
 use crate::postgres::{Database, Sample, Seen};
 
-const WRITABLE: Sample = Sample { writable: true, position: 100, flushed: None, round: None, receiving: false };
+const END: WalEnd = WalEnd { major: 17, timeline: 1, position: 100 };
+const WRITABLE: Sample = Sample {
+    writable: true,
+    position: 100,
+    flushed: None,
+    round: None,
+    receiving: false,
+    reloads: true,
+    has_local_replica: false,
+    skips_standby: false,
+    end: Some(END),
+    stream: None,
+};
 const REPLICA: Sample = Sample { writable: false, receiving: true, ..WRITABLE };
 
 fn cluster(name: &str) -> ClusterName {
@@ -67,6 +81,7 @@ impl Site {
             data: Data { postgres: "db".into(), wait: 0 },
             synchronous: true,
             replication: None,
+            measuring: None,
         });
         Self { toy: Toy::default(), copy, seen: Seen { claims: Some(0), ..Seen::default() }, given: HELD }
     }
@@ -95,6 +110,26 @@ impl Site {
         self.run()
     }
 
+    /// The owner changes the `Cluster` in the manifests.
+    fn write(&mut self, spec: Value) {
+        let mut body =
+            json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" } });
+        body["spec"] = spec;
+        self.copy.manifests =
+            [&deployment(), &body].map(|one| verbund_model::Document::from_value(one).unwrap()).into();
+        self.run();
+    }
+
+    /// The log learns this about the database here.
+    fn compare(&mut self, stuck: Stuck) -> Vec<Action> {
+        let check = json!({
+            "workload": "wohngeld", "lineage": 10, "standby": "alpha", "stuck": stuck, "upgrading": false, "skipsStandby": false,
+        });
+        let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
+        self.copy.database.as_mut().unwrap().measuring = Some(measuring);
+        self.run()
+    }
+
     /// Runs some rounds, and returns all their actions.
     fn run(&mut self) -> Vec<Action> {
         let mut fixture = ClusterFixture::new();
@@ -105,7 +140,13 @@ impl Site {
             let database = Database::of(&self.copy, &observed, &fixture.name, self.seen.clone());
             let context = Context { database: database.as_ref(), ..fixture.context() };
             let actions = reconcile(&self.copy.workload, Some(&self.copy), &observed, self.given, &context);
+
+            // The operator owns the status, so it outlasts the agent's writes.
+            let status = self.live().map(|live| live["status"].clone());
             actions.iter().for_each(|action| self.toy.carry_out(&action.act).unwrap());
+            if let Some((live, status)) = self.live().zip(status) {
+                live["status"] = status;
+            }
             self.toy.settle();
             all.extend(actions);
         }
@@ -270,14 +311,179 @@ fn promoted_database_is_kept_if_the_log_names_another_primary() {
     }
 }
 
-#[test]
-fn replica_that_cannot_catch_up_is_discarded_once_it_is_detached() {
+/// Returns a detached standby whose log says that it cannot catch up.
+fn stuck_standby() -> Site {
     let mut site = Site::standby();
-    site.seen.hopeless = true;
-    assert!(reports(&site.run()).is_empty());
-    let detached = Replication { state: ReplicaState::Detached, ..log("beta", "alpha") };
-    assert_eq!(reports(&site.follow(DesiredRole::Standby, 0, detached))[0], &DatabaseReport::Discarded { lineage: 10 });
+    site.seen = Seen { sample: Some(Sample { receiving: false, ..REPLICA }), hopeless: true, ..Seen::default() };
+    site.follow(DesiredRole::Standby, 0, Replication { state: ReplicaState::Detached, ..log("beta", "alpha") });
+    site
+}
+
+#[test]
+fn stuck_replica_is_discarded_once_the_primary_has_every_row() {
+    let mut site = stuck_standby();
+    let actions = site.compare(Stuck { end: END, contained: Some(true), proofs: 1 });
+
+    assert_eq!(reports(&actions)[0], &DatabaseReport::Discarded { lineage: 10 });
     assert!(site.live().is_some());
+}
+
+#[test]
+fn stuck_replica_is_kept_without_a_proof() {
+    let proof = Stuck { end: END, contained: Some(true), proofs: 1 };
+    let others = [
+        Stuck { contained: None, ..proof },
+        Stuck { contained: Some(false), ..proof },
+        Stuck { end: WalEnd { position: 99, ..END }, ..proof },
+        Stuck { proofs: Stuck::MAX_COPIES + 1, ..proof },
+    ];
+    for stuck in others {
+        let mut site = stuck_standby();
+        assert!(reports(&site.run()).is_empty(), "log format 6 has no proofs");
+
+        // The log does not count a copy that never received rows.
+        site.copy.database.as_mut().unwrap().replication.as_mut().unwrap().copies.remove(&cluster("alpha"));
+        let actions = site.compare(stuck);
+
+        assert!(reports(&actions).is_empty() && site.live().is_some(), "{stuck:?}");
+        assert!(!matches!(phase(&actions), Some(CopyPhase::Ready)) && site.pods() == ["db-0"], "{stuck:?}");
+    }
+}
+
+#[test]
+fn lost_lease_stops_a_database_whose_commits_do_not_wait() {
+    for (role, state) in
+        [(DesiredRole::Active, ReplicaState::Detached), (DesiredRole::Stopping, ReplicaState::Streaming)]
+    {
+        let mut site = Site::primary();
+        let log = Replication { state, ..log("alpha", "beta") };
+        site.follow(DesiredRole::Active, 1, log.clone());
+
+        site.given = LOST;
+        site.follow(role, 1, log);
+        site.toy.scale_up(1);
+
+        assert!(site.pods().is_empty(), "{role:?}: {:?}", site.pods());
+    }
+}
+
+#[test]
+fn restarted_agent_without_a_lease_stops_a_promoted_database() {
+    let mut site = Site::standby();
+    let promoted = Replication { serving: false, standby: None, state: ReplicaState::Detached, ..log("alpha", "beta") };
+    let without_state = |site: &Site| {
+        acts(&reconcile(&site.copy.workload, None, &site.toy.observe(), LOST, &ClusterFixture::new().context())).len()
+    };
+
+    assert_eq!(without_state(&site), 0);
+    site.follow(DesiredRole::Active, 2, promoted);
+    assert_ne!(without_state(&site), 0);
+}
+
+#[test]
+fn lost_lease_stops_a_primary_if_a_third_database_could_be_promoted() {
+    let (mut site, mut log) = (Site::primary(), log("alpha", "beta"));
+    log.copies.insert(cluster("gamma"), log.copies[&cluster("beta")].clone());
+
+    site.given = LOST;
+    site.follow(DesiredRole::Active, 1, log);
+
+    assert!(site.pods().is_empty());
+}
+
+/// Gives a primary two instances, of which these are ready. Returns the spec of its `Cluster`.
+fn with_ready(site: &mut Site, ready: &[&str]) -> Value {
+    site.write(json!({ "instances": 2 }));
+    site.seen.sample =
+        Some(Sample { has_local_replica: ready.len() > 1, ..WRITABLE }).filter(|_| ready.contains(&"db-0"));
+    site.live().unwrap()["status"] = json!({
+        "currentPrimary": "db-0", "targetPrimary": "db-0", "instanceNames": ["db-0", "db-1"],
+        "instancesStatus": { "healthy": ready },
+    });
+    site.run();
+    site.spec()
+}
+
+#[test]
+fn commits_wait_for_a_second_instance_only_while_it_is_ready() {
+    let mut site = Site::primary();
+
+    let both = with_ready(&mut site, &["db-0", "db-1"]);
+    let synchronous = &both["postgresql"]["synchronous"];
+    assert!(synchronous["number"] == 2 && synchronous["failoverQuorum"] == true && both["failoverDelay"].is_null());
+    assert_eq!(with_ready(&mut site, &[]), both, "nothing changes while the primary is down");
+
+    let alone = with_ready(&mut site, &["db-0"]);
+    let synchronous = &alone["postgresql"]["synchronous"];
+    assert!(synchronous["number"] == 1 && synchronous["standbyNamesPre"] == json!(["verbund-site-beta"]));
+    assert_eq!(alone["failoverDelay"], i32::MAX);
+    assert_eq!(with_ready(&mut site, &["db-1"]), alone, "the instance that was down must not be promoted");
+}
+
+#[test]
+fn receiving_instance_is_replaced_only_once_the_standby_is_detached() {
+    let mut site = Site::standby();
+    site.write(json!({ "instances": 3 }));
+    assert_eq!(site.spec()["failoverDelay"], i32::MAX);
+
+    site.follow(DesiredRole::Standby, 0, Replication { state: ReplicaState::Detached, ..log("beta", "alpha") });
+    assert!(site.spec()["failoverDelay"].is_null());
+}
+
+fn with_image(mut site: Site, image: &str) -> Site {
+    site.write(json!({ "imageName": image }));
+    site.live().unwrap()["status"]["currentPrimary"] = "db-0".into();
+    site
+}
+
+#[test]
+fn major_upgrade_waits_until_the_standby_is_detached() {
+    let mut site =
+        with_image(with_image(Site::primary(), "host:5000/postgres:16.4"), "host:5000/postgres:17.1@sha256:1");
+    assert_eq!(site.spec()["imageName"], "host:5000/postgres:16.4");
+
+    site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
+    assert_eq!(site.spec()["imageName"], "host:5000/postgres:17.1@sha256:1");
+}
+
+#[test]
+fn standby_gets_minor_upgrades_only() {
+    let mut site =
+        with_image(with_image(with_image(Site::standby(), "postgres:16.4"), "postgres:16.5"), "postgres:17.1");
+    site.follow(DesiredRole::Standby, 0, Replication { state: ReplicaState::Detached, ..log("beta", "alpha") });
+
+    assert_eq!(site.spec()["imageName"], "postgres:16.5");
+}
+
+#[test]
+fn image_stays_until_the_manifest_names_another() {
+    let mut site = with_image(Site::primary(), "postgres:16.4");
+    site.live().unwrap()["spec"]["imageName"] = "mirror/postgres:16.4".into();
+
+    site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
+    assert_eq!(site.spec()["imageName"], "mirror/postgres:16.4");
+    assert_eq!(with_image(site, "postgres:16.5").spec()["imageName"], "postgres:16.5");
+}
+
+#[test]
+fn owners_settings_come_before_the_defaults() {
+    let mut site = Site::primary();
+    site.write(json!({ "storage": { "size": "40Gi" } }));
+    let spec = site.spec();
+    assert!(
+        spec["postgresql"]["parameters"]["wal_keep_size"] == "10240MB"
+            && spec["monitoring"]["disableDefaultQueries"] == true
+    );
+
+    let postgres =
+        json!({ "parameters": { "wal_keep_size": "1GB" }, "pg_hba": ["host app app 10.0.0.0/8 scram-sha-256"] });
+    site.write(json!({ "storage": { "size": "40Gi" }, "postgresql": postgres, "monitoring": {} }));
+    let spec = site.spec();
+    assert!(
+        spec["postgresql"]["parameters"]["wal_keep_size"] == "1GB"
+            && spec["monitoring"]["disableDefaultQueries"].is_null()
+    );
+    assert_eq!(spec["postgresql"]["pg_hba"], json!([postgres["pg_hba"][0], "hostnossl all all all reject"]));
 }
 
 #[test]

@@ -71,6 +71,10 @@ impl TestCluster {
             ("position", "100"),
             ("flushed", if follows { "100" } else { "-1" }),
             ("round", round.unwrap_or("-1")),
+            ("reloads", "1"),
+            ("received", "100"),
+            ("announced", "100"),
+            ("sent", "1"),
             ("receiving", if writable { "0" } else { "1" }),
         ];
         values.map(|(name, value)| format!("cnpg_verbund_replica_{name} {value}\n")).concat()
@@ -110,7 +114,7 @@ impl Driver for TestCluster {
         Ok(())
     }
 
-    async fn database(&self, _: &WorkloadName, _: &Data) -> Result<DatabaseReading, ApiError> {
+    async fn database(&self, _: &WorkloadName, _: &Data, _: std::time::Duration) -> Result<DatabaseReading, ApiError> {
         let Some(cluster) = self.database.lock().unwrap().clone() else { return Ok(DatabaseReading::default()) };
         let status = json!({ "loadBalancer": { "ingress": [{ "ip": self.address }] } });
         let service = json!({ "spec": { "ports": [{ "port": 5432 }] }, "status": status });

@@ -1,0 +1,114 @@
+//! Turns the samples of a database into the reports that the log lacks.
+
+use verbund_model::ClusterName;
+use verbund_model::resource::{DatabaseReport, Lag, Measurement, ReplicaState, Replication};
+
+use super::lag::LagMeter;
+use super::{Sample, Seen, Tracker};
+use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
+
+/// How far a standby that is behind must have advanced before that is reported again, in milliseconds.
+const LAG_STEP: u64 = 60_000;
+
+/// The observations of one database.
+#[derive(Debug, Default)]
+pub struct Observer {
+    tracker: Tracker,
+    /// The meter of a standby, with the lineage in which it began.
+    meter: Option<(u64, LagMeter)>,
+}
+
+impl Observer {
+    /// Takes a look at the database that began after the agent had read `copy`. `now` is in milliseconds.
+    pub fn see(&mut self, copy: &DesiredCopy, here: &ClusterName, seen: &Seen, now: u64) -> Vec<DatabaseReport> {
+        let Some(wanted) = &copy.database else { return Vec::new() };
+        let (log, mut reports) = (wanted.replication.as_ref(), Vec::new());
+
+        let sample = seen.sample.filter(|sample| copy.role == DesiredRole::Active && sample.writable);
+        if sample.is_some() && log.is_none_or(|log| !log.serving) {
+            reports.push(DatabaseReport::Serving { epoch: copy.epoch });
+        }
+        let Some(log) = log else { return reports };
+
+        let state = self.tracker.see(log, wanted.synchronous, sample, now);
+        let is_standby = copy.role == DesiredRole::Standby && log.standby.as_ref() == Some(here);
+        self.meter = self.meter.take().filter(|(lineage, _)| is_standby && *lineage == log.lineage);
+
+        if copy.role == DesiredRole::Active && log.serving {
+            reports.extend(change_of_standby(wanted, log, seen, state));
+        }
+        let measurements = match (&wanted.measuring, sample) {
+            (Some(measuring), Some(sample)) if log.serving => of_primary(wanted, measuring, log, seen, sample),
+            (Some(measuring), _) if is_standby => [self.lag(measuring, log, seen, now), stuck(measuring, log, seen)],
+            _ => [None, None],
+        };
+        reports.extend(measurements.into_iter().flatten().map(DatabaseReport::Measured));
+        reports
+    }
+
+    fn lag(&mut self, measuring: &Measuring, log: &Replication, seen: &Seen, now: u64) -> Option<Measurement> {
+        let stream = seen.sample.and_then(|sample| sample.stream);
+        let (_, meter) = self.meter.get_or_insert_with(|| (log.lineage, LagMeter::default()));
+        let lag = meter.see(stream, now)?;
+
+        let logged = measuring.check.as_ref().and_then(|check| check.lag);
+        let is_news = match (logged, lag) {
+            (Some(Lag::Since(logged)), Lag::Since(time)) if stream.is_some() => time >= logged.saturating_add(LAG_STEP),
+            (Some(Lag::Since(logged)), Lag::Since(time)) => time >= logged.saturating_add(1_000),
+            // The agent has restarted. The time in the log still holds.
+            (Some(Lag::Since(_)), Lag::Unknown) => false,
+            _ => logged != Some(lag),
+        };
+        is_news.then_some(Measurement::Lag { lineage: log.lineage, lag })
+    }
+}
+
+/// Returns the primary's report about its standby. `tracked` is the state that its samples suggest.
+fn change_of_standby(
+    wanted: &DesiredDatabase,
+    log: &Replication,
+    seen: &Seen,
+    tracked: Option<ReplicaState>,
+) -> Option<DatabaseReport> {
+    let (round, measuring) = (log.round, wanted.measuring.as_ref());
+    let change_to = |state| DatabaseReport::Standby { round, state };
+
+    if seen.needs_upgrade {
+        let is_proof = measuring.is_some() && seen.sample.is_some_and(|sample| sample.flushed.is_some());
+        let upgrading = DatabaseReport::Measured(Measurement::Upgrading { round });
+        return log.follower().map(|_| if is_proof { upgrading } else { change_to(ReplicaState::Detached) });
+    }
+
+    // Waiting commits keep their connections, so no sample may ever come again. Without news of the standby, assume the worst.
+    if seen.is_full && log.state.is_synchronous() && measuring.is_none_or(Measuring::doubts_standby) {
+        return Some(change_to(ReplicaState::Detached));
+    }
+    tracked.map(change_to)
+}
+
+fn of_primary(
+    wanted: &DesiredDatabase,
+    measuring: &Measuring,
+    log: &Replication,
+    seen: &Seen,
+    sample: Sample,
+) -> [Option<Measurement>; 2] {
+    let check = measuring.check.as_ref();
+
+    let skips_standby = wanted.synchronous && sample.skips_standby;
+    let differs = skips_standby != check.is_some_and(|check| check.skips_standby);
+
+    // The standby's database is the only other copy until an upgrade has succeeded.
+    let asked = check.and_then(|check| check.stuck).filter(|stuck| stuck.contained.is_none() && !seen.needs_upgrade);
+    let compared = asked.zip(sample.end);
+
+    [
+        differs.then_some(Measurement::Settings { skips_standby }),
+        compared.map(|(stuck, primary)| Measurement::Compared { round: log.round, standby: stuck.end, primary }),
+    ]
+}
+
+fn stuck(measuring: &Measuring, log: &Replication, seen: &Seen) -> Option<Measurement> {
+    let end = seen.stuck_at().filter(|_| log.detached().is_some())?;
+    measuring.stuck_at(end).is_none().then_some(Measurement::Stuck { round: log.round, end })
+}

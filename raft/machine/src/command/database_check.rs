@@ -1,0 +1,121 @@
+//! The measurements of databases: the lag of a standby, and the proof that its database may be deleted (architecture/data.md).
+
+use verbund_model::resource::{DatabaseCheck, Lag, Measurement, ReplicaState, Replication, Stuck};
+use verbund_model::{ClusterName, WorkloadName};
+
+use crate::command_context::CommandContext;
+use crate::reason::IncidentReason;
+
+impl CommandContext<'_> {
+    /// Records a measurement. Returns false if it changes nothing, as one of an earlier round or lineage does.
+    pub(super) fn record_measurement(
+        &mut self,
+        replication: &mut Replication,
+        cluster: &ClusterName,
+        measurement: Measurement,
+    ) -> bool {
+        let stored = self.state.find::<DatabaseCheck>(&replication.workload);
+        let before = stored.map_or_else(|| empty(replication), |held| held.value.clone());
+        let mut check = before.clone();
+
+        let (is_primary, is_standby) = (replication.primary == *cluster, replication.standby.as_ref() == Some(cluster));
+        let detached_in = replication.detached().map(|_| replication.round);
+        match measurement {
+            Measurement::Lag { lineage, lag } if is_standby && lineage == replication.lineage => {
+                check.lag = Some(match lag {
+                    Lag::Since(time) => Lag::Since(time.min(self.now)),
+                    other => other,
+                });
+            }
+            Measurement::Stuck { round, end } if is_standby && detached_in == Some(round) => {
+                if check.stuck.is_none_or(|stuck| stuck.end != end) {
+                    let proofs = check.stuck.map_or(0, |stuck| stuck.proofs);
+                    check.stuck = Some(Stuck { end, contained: None, proofs });
+                }
+            }
+            Measurement::Compared { round, standby, primary } if is_primary && detached_in == Some(round) => {
+                if let Some(stuck) = check.stuck.as_mut().filter(|one| one.end == standby && one.contained.is_none()) {
+                    let contained = primary.contains(&standby) || (check.upgrading && primary.major > standby.major);
+                    stuck.contained = Some(contained);
+                    stuck.proofs = stuck.proofs.saturating_add(contained.into());
+                    keep_standby(replication, !contained);
+                }
+            }
+            Measurement::Upgrading { round } if is_primary && round == replication.round => {
+                if replication.serving && replication.follower().is_some() {
+                    self.set_state(replication, ReplicaState::Detached);
+                    check.upgrading = true;
+                }
+            }
+            Measurement::Settings { skips_standby } if is_primary => check.skips_standby = skips_standby,
+            _ => {}
+        }
+
+        let changes = check != before;
+        if changes {
+            self.put(check);
+        }
+        changes
+    }
+
+    /// Stores a replication, and forgets the measurements that no longer apply to it.
+    pub(super) fn put_replication(&mut self, replication: Replication) {
+        if let Some(before) = self.state.find::<DatabaseCheck>(&replication.workload) {
+            let check = still_valid(&before.value, &replication);
+            if check != before.value {
+                self.put(check);
+            }
+        }
+        self.put(replication);
+    }
+
+    pub(super) fn delete_replication(&mut self, workload: &WorkloadName) {
+        self.delete::<Replication>(workload);
+        self.delete::<DatabaseCheck>(workload);
+    }
+
+    /// Writes into the incident of a failover which rows the new primary may lack, if that is known.
+    pub(super) fn report_lost_rows(&mut self, before: &Replication, after: &Replication) {
+        let fails_over = after.lineage != before.lineage && before.standby.as_ref() == Some(&after.primary);
+        let lag = self.state.find::<DatabaseCheck>(&before.workload).and_then(|check| check.value.lag);
+
+        if let Some(Lag::Since(since)) = lag.filter(|_| fails_over && before.current().is_none()) {
+            let reason = IncidentReason::RowsLeftBehind { cluster: before.primary.clone(), since, until: self.now };
+            self.explain(&before.workload, &before.primary, &reason);
+        }
+    }
+
+    /// Returns true if the primary may have acknowledged rows that even a current standby lacks.
+    pub(super) fn skips_standby(&self, replication: &Replication) -> bool {
+        self.state.find::<DatabaseCheck>(&replication.workload).is_some_and(|check| check.value.skips_standby)
+    }
+}
+
+fn empty(replication: &Replication) -> DatabaseCheck {
+    DatabaseCheck {
+        workload: replication.workload.clone(),
+        lineage: replication.lineage,
+        standby: replication.standby.clone(),
+        lag: None,
+        stuck: None,
+        upgrading: false,
+        skips_standby: false,
+    }
+}
+
+fn still_valid(check: &DatabaseCheck, replication: &Replication) -> DatabaseCheck {
+    if check.lineage != replication.lineage || check.standby != replication.standby {
+        DatabaseCheck { skips_standby: check.skips_standby, ..empty(replication) }
+    } else if replication.follower().is_some() {
+        DatabaseCheck { stuck: None, upgrading: false, ..check.clone() }
+    } else {
+        check.clone()
+    }
+}
+
+/// Marks the standby's database as one that only its owner can delete, or takes that back.
+fn keep_standby(replication: &mut Replication, kept: bool) {
+    if let Some(standby) = replication.standby.clone() {
+        replication.copies.entry(standby).or_default().kept = kept;
+    }
+}
