@@ -5,13 +5,14 @@ ifeq ($(shell uname -m),aarch64)
 export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
-.PHONY: help prerequisites build release dist demo test check chaos chaos-controls soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-files test-fencing test-restarts test-update test-charts test-clients test-portal test-tools screenshots
+.PHONY: help prerequisites build release dist demo test check chaos chaos-controls chaos-data soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-files test-fencing test-restarts test-update test-charts test-clients test-portal test-tools screenshots
 
 help:
 	@echo "make demo           run three sites on this machine, until Ctrl-C"
 	@echo "make test           run every test"
 	@echo "make chaos          run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules"
 	@echo "make chaos-controls check that make chaos finds nine bugs that are put in on purpose (root)"
+	@echo "make chaos-data     run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3"
 	@echo "make soak           run new seeds of make chaos for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos selects"
 	@echo "make check          run what CI runs: format, lints, dependencies, purity, tests"
 	@echo "make bench          measure the planner, and compare with etcd; prints tables and the path of a JSON list"
@@ -29,7 +30,7 @@ help:
 	@echo "make testbed        start SITES=2 sites with real Kubernetes clusters on this machine (root); POSTGRES=1 adds CloudNativePG"
 	@echo "make testbed-down   stop them"
 	@echo "make demo-kubernetes  run the demo on real Kubernetes clusters (root), until Ctrl-C"
-	@echo "make test-data      test RUNS=10 times that a workload with PostgreSQL survives the loss of its site with all rows (root)"
+	@echo "make test-data      test RUNS=10 times that a workload with PostgreSQL survives the loss of its site with all rows (root); ONLY=backup TIMINGS=standard OPERATORS=oldest"
 	@echo "make test-files     test the manual's recipe for files with a failover and the way back (root)"
 	@echo "make test-fencing   test RUNS=10 times that an exclusive workload never runs twice despite faults (root)"
 	@echo "make test-restarts  test TIMES=10 times that restarts of daemons, agents and API servers do not affect workloads (root)"
@@ -111,7 +112,13 @@ demo-kubernetes: prerequisites kubernetes postgres
 
 test-data: prerequisites kubernetes postgres
 	$(together) --bin verbund --bin verbund-test-data --bin verbund-testbed
-	$(CARGO_TARGET_DIR)/debug/verbund-test-data --runs $(or $(RUNS),10) $(if $(ONLY),--only $(ONLY))
+	programs=$$(.ci/databases) && $(CARGO_TARGET_DIR)/debug/verbund-test-data --programs "$$programs" --runs $(or $(RUNS),10) \
+	  $(if $(ONLY),--only $(ONLY)) $(if $(TIMINGS),--timings $(TIMINGS)) $(if $(OPERATORS),--operators $(OPERATORS))
+
+chaos-data: prerequisites kubernetes postgres
+	$(together) --bin verbund --bin verbund-test-data --bin verbund-testbed
+	programs=$$(.ci/databases) && $(CARGO_TARGET_DIR)/debug/verbund-test-data --programs "$$programs" \
+	  --seeds $(or $(SEEDS),$$(shuf -i 1-999999 -n 8 | paste -sd,)) --instances $(or $(INSTANCES),1)
 
 test-files: prerequisites kubernetes postgres
 	$(together) --bin verbund --bin verbund-test-files --bin verbund-testbed

@@ -25,6 +25,9 @@ imagesTo: ""
 # Secret of type kubernetes.io/dockerconfigjson with the login of the agent for it.
 imagesLoginSecret: ""
 
+# Networks that may connect to replicated databases, such as 192.0.2.0/24. If empty, all may.
+databaseSources: []
+
 # HTTP CONNECT proxy through which the agent reaches registries. It reaches the registry in imagesTo directly.
 proxy:
   # host:port

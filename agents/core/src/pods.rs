@@ -48,6 +48,8 @@ pub fn is_inert(kind: &ApiKind) -> bool {
         ) | ("rbac.authorization.k8s.io" | "apiextensions.k8s.io" | "scheduling.k8s.io" | "storage.k8s.io", _)
             | ("networking.k8s.io", "NetworkPolicy")
             | ("policy", "PodDisruptionBudget")
+            | ("postgresql.cnpg.io", "ImageCatalog")
+            | ("barmancloud.cnpg.io", "ObjectStore")
     )
 }
 

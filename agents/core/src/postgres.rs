@@ -3,6 +3,7 @@
 //! [`Database`] decides what happens to the database in this cluster, `objects` adds the fields to its `Cluster`, [`Sample`] is
 //! what PostgreSQL reports, and [`Observer`] derives the reports to the log from samples.
 
+mod backups;
 mod commits;
 mod fields;
 mod image;
@@ -19,6 +20,8 @@ use serde_json::Value;
 use verbund_model::ClusterName;
 use verbund_model::resource::{Data, DatabaseReport, ReplicaState, Replication, Stuck};
 
+pub(crate) use self::backups::is_schedule;
+pub use self::backups::{has_archive, is_schedule_of};
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
 pub use self::observer::Observer;

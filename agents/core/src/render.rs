@@ -63,6 +63,10 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredOb
     let standby = copy.role == DesiredRole::Standby;
     let desired =
         manifests.into_iter().filter(|manifest| role::exists_at(&manifest.body, &manifest.key.kind, copy.role));
+    let desired = desired.filter_map(|manifest| match context.database {
+        Some(database) => database.with_own_schedule(manifest),
+        None => Some(manifest),
+    });
     let objects = desired.map(|manifest| {
         let references = context.mirror.and_then(|mirror| mirror.references(&manifest));
         let original = references.map(|_| Box::new(object(manifest.clone(), None, copy, context, &scaled)));
@@ -71,7 +75,8 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredOb
     let mut objects: Vec<DesiredObject> = objects.collect();
     let workload = copy.workload.as_str();
     let secrets = copy.secrets.iter().filter_map(|secret| secret.object(workload));
-    objects = secrets.chain(postgres::companions(copy)).map(DesiredObject::of).chain(objects).collect();
+    objects =
+        secrets.chain(postgres::companions(copy, context.settings)).map(DesiredObject::of).chain(objects).collect();
     if !standby {
         objects.insert(0, DesiredObject::of(base::epoch_config(copy, context.cluster.name.as_str())));
     }

@@ -44,6 +44,8 @@ pub struct Settings {
     pub guard_key: String,
     /// The ClusterRole with the rights of the agent's ServiceAccount in a workload's namespace.
     pub cluster_role: String,
+    /// The networks (CIDR) from which databases accept connections, besides their own namespace. If empty, all may connect.
+    pub database_sources: Vec<String>,
 }
 
 impl Default for Settings {
@@ -56,6 +58,7 @@ impl Default for Settings {
             guard_desk: String::new(),
             guard_key: String::new(),
             cluster_role: "verbund-workload".to_owned(),
+            database_sources: Vec::new(),
         }
     }
 }

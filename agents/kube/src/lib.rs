@@ -38,6 +38,7 @@ mod logs;
 mod measure;
 mod nodes;
 mod objects;
+mod operator;
 mod pods;
 mod registry;
 mod requests;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use http::Request;
 use serde_json::Value;
 use verbund_agent_core::Measured;
-use verbund_model::resource::{Amounts, KubernetesVersion, Observation};
+use verbund_model::resource::{Amounts, ApiKind, Data, KubernetesVersion, Observation};
 
 use crate::api::{As, built};
 use crate::error::KubeError;
@@ -51,7 +51,7 @@ pub async fn measure(objects: &Objects, watched: &Watched) -> Result<Measured, K
     let observation = Observation {
         measured: 0,
         kubernetes,
-        kinds: known.keys().cloned().collect(),
+        kinds: usable_kinds(objects, &known).await,
         storage_classes: names(&classes),
         ingress_classes: names(&ingress),
         allocatable: Amounts { storage_bytes: storage.all, ..allocatable },
@@ -60,6 +60,17 @@ pub async fn measure(objects: &Objects, watched: &Watched) -> Result<Measured, K
         impairment,
     };
     Ok(Measured { observation, scopes: kinds::scopes(&known) })
+}
+
+async fn usable_kinds(objects: &Objects, known: &kinds::Known) -> BTreeSet<ApiKind> {
+    let mut usable: BTreeSet<ApiKind> = known.keys().cloned().collect();
+
+    // CloudNativePG 1.27 has this kind, but not the field that turns it on.
+    let required = Data::required_kind();
+    if usable.contains(&required) && objects.operator.is_outdated(&objects.server).await {
+        usable.remove(&required);
+    }
+    usable
 }
 
 fn names(objects: &[Value]) -> BTreeSet<String> {

@@ -15,6 +15,7 @@ use crate::api::{As, Server, built};
 use crate::applied::Applied;
 use crate::error::KubeError;
 use crate::kinds::{Kind, Kinds, Known};
+use crate::operator::Operator;
 use crate::unread::Unread;
 
 /// Interval of complete searches for objects of a workload. Other searches only look at kinds where some were found.
@@ -47,6 +48,7 @@ pub struct ObservedObjects {
 pub struct Objects {
     pub server: Server,
     pub kinds: Kinds,
+    pub operator: Operator,
     pub applied: Applied,
     pub unread: Unread,
     namespaced: Mutex<HashMap<WorkloadName, Trace>>,
@@ -57,7 +59,8 @@ pub struct Objects {
 impl Objects {
     pub fn new(server: Server) -> Self {
         let (kinds, applied, unread) = (Kinds::default(), Applied::default(), Unread::default());
-        Self { server, kinds, applied, unread, namespaced: Mutex::default(), cluster: Mutex::default() }
+        let operator = Operator::default();
+        Self { server, kinds, operator, applied, unread, namespaced: Mutex::default(), cluster: Mutex::default() }
     }
 
     pub async fn kind(&self, kind: &ApiKind) -> Result<Kind, KubeError> {

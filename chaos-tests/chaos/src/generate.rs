@@ -67,6 +67,7 @@ struct Generator {
     steps: Vec<Step>,
 }
 
+#[must_use]
 pub fn schedule(seed: u64) -> Schedule {
     let mut rng = StdRng::seed_from_u64(seed);
     let joined = rng.random_range(FEWEST_SITES..=MOST_SITES);

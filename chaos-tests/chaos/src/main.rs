@@ -13,12 +13,10 @@ mod acts;
 mod check;
 mod desk;
 mod faults;
-mod generate;
 mod interrupt;
 mod load;
 mod machine;
 mod run;
-mod schedule;
 mod world;
 
 use std::fs;
@@ -29,6 +27,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result};
 use clap::Parser;
 use tokio::runtime::Runtime;
+use verbund_chaos::{generate, schedule};
 
 use faults::Void;
 use run::Counts;

@@ -132,6 +132,7 @@ pub enum Act {
 
 impl Step {
     /// Returns the name under which reports count a fault or an act.
+    #[must_use]
     pub fn kind(&self) -> Option<String> {
         let value = match self {
             Self::Fault(fault) => serde_json::to_value(fault).ok()?,

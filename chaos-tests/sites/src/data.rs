@@ -1,21 +1,29 @@
 //! A workload with PostgreSQL under faults. A client writes numbered rows all the time. After each case, the checker looks for
 //! every acknowledged row in the databases of both sites.
 
+mod asynchronous;
+mod backups;
 mod case;
 mod client;
+mod closed;
+mod cost;
 mod database;
 mod faults;
 mod history;
+mod instances;
 mod ordering;
+mod random;
 mod refusals;
 mod report;
 mod resolver;
 mod trial;
+mod upgrades;
 mod workload;
 
 pub use case::{Case, Outcome};
 pub use client::Client;
 pub use history::Acknowledged;
+pub use random::Totals;
 pub use report::{Results, rows, table};
-pub use trial::Trial;
+pub use trial::{Operators, Trial};
 pub use workload::NAME;

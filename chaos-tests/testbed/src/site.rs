@@ -1,5 +1,6 @@
 //! A space with a Kubernetes cluster.
 
+mod databases;
 mod postgres;
 mod services;
 
@@ -24,6 +25,7 @@ use crate::process::{Process, ProcessId, Signal, tail};
 use crate::space::{Space, lock};
 use crate::teardown;
 use crate::wait::until;
+pub use databases::DatabasePrograms;
 pub use postgres::{WEB_IMAGE, postgres_image};
 
 /// A [`Space`] with a real cluster of one node, which has the site's name. Clones refer to the same site.

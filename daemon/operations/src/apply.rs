@@ -395,6 +395,9 @@ fn prepare(
                 {
                     tell(&text);
                 }
+                if let RequestedChange::Workload(described) = &one.requested {
+                    database::Advice::of(&described.workload).iter().for_each(|advice| tell(&advice.text(&one.name)));
+                }
                 prepared.push(one);
             }
             Err(reason) => {

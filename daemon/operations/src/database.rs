@@ -1,5 +1,6 @@
 //! A workload's database (`spec.data`): its `Cluster` among the manifests, and the operator that it needs.
 
+mod advice;
 pub(crate) mod authority;
 pub(crate) mod connections;
 mod rows;
@@ -12,6 +13,7 @@ use verbund_model::resource::{ApiKind, Data, Lag, Millis, ReplicaState, Replicat
 use verbund_model::view::Kind;
 use verbund_texts::{age, listed, local};
 
+pub(crate) use self::advice::Advice;
 pub use self::connections::DatabaseConnection;
 pub use self::rows::Successor;
 use crate::client::Client;
@@ -62,6 +64,16 @@ pub(crate) fn kinds_of_operators(workload: &Workload) -> Vec<ApiKind> {
     };
     let is_needed = |kind: &ApiKind| kind.group.contains('.') && !objects.iter().any(|object| defines(object, kind));
     objects.iter().map(kind_of).filter(is_needed).collect()
+}
+
+/// Makes the planner check the version of CloudNativePG. A database that an earlier release applied stays as it is, so that the
+/// same document changes nothing.
+pub(crate) fn require_operator(workload: &mut Workload, now: Option<&Workload>) {
+    let kind = Data::required_kind();
+    let is_earlier = now.is_some_and(|now| now.spec.data.is_some() && !now.spec.requirements.kinds.contains(&kind));
+    if workload.spec.data.is_some() && !is_earlier {
+        workload.spec.requirements.kinds.insert(kind);
+    }
 }
 
 /// Names the clusters that would fit, but lack the operator of CloudNativePG. Returns `None` if there are none.

@@ -81,6 +81,7 @@ pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -
     if workload.spec.failover == verbund_model::resource::FailoverAuthority::WithinRpo {
         check_format(client, &workload, "failover: within-rpo", verbund_machine::DATABASE_CHECKS).await?;
     }
+    database::require_operator(&mut workload, now.as_ref());
     let bound = json!([&workload.organisation, &workload.customer, without_manifests(&workload), bound]);
     let bound = Hash(Sha256::digest(bound.to_string()).into());
     let (mut parts, mut kept) = (Vec::new(), Vec::new());

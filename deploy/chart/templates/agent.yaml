@@ -102,6 +102,9 @@ spec:
         {{- if and $.Values.imagesTo $.Values.imagesLoginSecret }}
         - --images-login=/etc/verbund/images/.dockerconfigjson
         {{- end }}
+        {{- with $.Values.databaseSources }}
+        - {{ printf "--database-sources=%s" (join "," .) | quote }}
+        {{- end }}
         {{- if $proxy.address }}
         - {{ printf "--proxy-address=%s" $proxy.address | quote }}
         {{- if $proxy.credentialsSecret }}

@@ -10,6 +10,7 @@ use super::sample::{PORT, QUERY, service_name};
 use super::settings::QUERIES;
 use crate::desired::DesiredCopy;
 use crate::object::{Object, ObjectKey, Origin, owner};
+use crate::settings::Settings;
 use crate::{names, role};
 
 /// The entry of `externalClusters` for the first copy. It has no `application_name`, because PostgreSQL would count a running
@@ -34,7 +35,7 @@ pub(super) fn site_name(cluster: &ClusterName) -> String {
 }
 
 /// Returns the ConfigMap with the query for samples, and the NetworkPolicy for the instances.
-pub(crate) fn companions(copy: &DesiredCopy) -> Vec<Object> {
+pub(crate) fn companions(copy: &DesiredCopy, settings: &Settings) -> Vec<Object> {
     let Some(wanted) = &copy.database else { return Vec::new() };
     let (workload, name) = (copy.workload.as_str(), service_name(&wanted.data));
     let object = |api: &str, kind: &str, mut body: Value| {
@@ -53,11 +54,18 @@ pub(crate) fn companions(copy: &DesiredCopy) -> Vec<Object> {
         "namespaceSelector": { "matchExpressions": [{ "key": names::WORKLOAD, "operator": "DoesNotExist" }] },
         "podSelector": { "matchLabels": { "app.kubernetes.io/name": "cloudnative-pg" } },
     });
+    let mut clients = json!({ "ports": [tcp(PORT)] });
+    if !settings.database_sources.is_empty() {
+        let networks = settings.database_sources.iter().map(|cidr| json!({ "ipBlock": { "cidr": cidr } }));
+        clients["from"] = networks.chain([json!({ "podSelector": {} })]).collect();
+    }
+
     let policy = json!({ "spec": {
         "podSelector": instances,
         "policyTypes": ["Ingress", "Egress"],
         "ingress": [
-            { "ports": [tcp(PORT), tcp(METRICS_PORT)] },
+            clients,
+            { "ports": [tcp(METRICS_PORT)] },
             { "ports": [tcp(CONTROL_PORT)], "from": [{ "podSelector": instances }, operator] },
         ],
         "egress": [{ "ports": egress }],
@@ -88,6 +96,7 @@ impl Database<'_> {
         self.add_service(body);
         self.add_replication(body);
         self.add_bootstrap(body);
+        self.add_own_archive(body);
         self.add_commit_rules(body);
         self.keep_image(body)
     }
@@ -142,9 +151,13 @@ impl Database<'_> {
 
     /// Once the log knows the database, a new `Cluster` starts as a copy. So an empty database never replaces rows. An existing
     /// one keeps its method, because defaults of the old method would remain beside a new one.
-    fn add_bootstrap(&self, body: &mut Value) {
+    pub(super) fn is_copy(&self) -> bool {
         let is_copy = |live: &Value| live["spec"]["bootstrap"]["pg_basebackup"]["source"] == FIRST_COPY;
-        if !self.live.as_deref().map_or(self.replication().is_some(), is_copy) {
+        self.live.as_deref().map_or(self.replication().is_some(), is_copy)
+    }
+
+    fn add_bootstrap(&self, body: &mut Value) {
+        if !self.is_copy() {
             return;
         }
         let mut copy = json!({ "source": FIRST_COPY });

@@ -211,7 +211,7 @@ impl Work<'_> {
     ) -> Admitted {
         let own = OwnObjects::of(self.workload.as_str(), observed);
         let left = own.in_order_of_removal(|key| {
-            pods::may_hold_data(&key.kind)
+            own.may_hold_data(key)
                 && !desired.iter().any(|one| one.object.key.identity() == key.identity())
                 && own.get(key).is_some_and(|there| Role::of(&there.live) == Some(Role::Both))
         });
@@ -361,7 +361,7 @@ impl Work<'_> {
         // A standby must not lose data that an earlier copy left.
         let runs = copy.role == DesiredRole::Active;
         let leaves = |key: &ObjectKey| {
-            !keeps(key) && (runs || !pods::may_hold_data(&key.kind) || own.get(key).is_some_and(is_standby_only))
+            !keeps(key) && (runs || !own.may_hold_data(key) || own.get(key).is_some_and(is_standby_only))
         };
         let objects = own.in_order_of_removal(|key| leaves(key) && !own.get(key).is_some_and(is_protected));
         if !objects.is_empty() {

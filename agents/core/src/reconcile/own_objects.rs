@@ -8,7 +8,7 @@ use crate::names;
 use crate::object::ObjectKey;
 use crate::observed::{ObservedCopy, ObservedObject};
 use crate::render::DesiredObject;
-use crate::{base, pods};
+use crate::{base, pods, postgres};
 
 /// Group, kind, namespace and name.
 type Identity<'a> = (&'a str, &'a str, Option<&'a str>, &'a str);
@@ -29,6 +29,11 @@ impl<'a> OwnObjects<'a> {
 
     pub(super) fn get(&self, key: &ObjectKey) -> Option<&'a ObservedObject> {
         self.objects.get(&key.identity()).map(|(_, object)| *object)
+    }
+
+    /// Returns true if deleting an object may delete data.
+    pub(super) fn may_hold_data(&self, key: &ObjectKey) -> bool {
+        pods::may_hold_data(&key.kind) && !self.get(key).is_some_and(|there| postgres::is_schedule(&there.live))
     }
 
     /// Returns the object without references to copied images if exactly that exists, because the references would restart its

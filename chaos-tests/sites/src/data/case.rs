@@ -5,15 +5,16 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use clap::ValueEnum;
+use serde_json::Value;
 
 use super::trial::Trial;
-use super::{faults, history, refusals};
+use super::{asynchronous, backups, closed, cost, faults, history, instances, refusals, upgrades};
 use crate::failover::Loss;
 
 /// A fault or an action of a user. The cases run in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Case {
-    /// The clusters lack CloudNativePG, so the workload is not placed. `apply` names the operator.
+    /// The clusters have a CloudNativePG that is too old, so the workload is not placed. `apply` names the operator.
     NoOperator,
     /// The active site is cut off, but keeps running.
     LinkCut,
@@ -33,14 +34,42 @@ pub enum Case {
     BothLost,
     /// The standby needs WAL that the primary no longer has.
     WalGone,
-    /// The primary's pod is deleted in a database with two instances.
-    PodLost,
     /// `apply` refuses settings that could lose rows.
     UnsafeSettings,
+    /// SQL turns `synchronous_commit` off for a role. `status` warns.
+    UnsafeRole,
+    /// Strangers reach only PostgreSQL, and only with TLS.
+    Closed,
+    /// The standby returns while the primary's checkpointer is busy.
+    BusyCheckpointer,
+    /// The replication breaks while all connections of the primary are taken.
+    ConnectionsFull,
+    /// With `rpo` above 0, a person fails over while the old site still runs.
+    AcceptedLoss,
+    /// With `failover: within-rpo`, the active site is cut off.
+    WithinRpo,
+    /// The same, but the standby is further behind than `rpo`.
+    BeyondRpo,
+    /// With two instances, the second one stops.
+    ReplicaLost,
+    /// With two instances, the primary's pod is deleted.
+    PodLost,
+    /// With three instances, the two that have every row are lost.
+    LateInstance,
+    /// With three instances, the active site and the standby's receiving instance are lost.
+    LateStandby,
+    /// A backup from before a failover and WAL from after it are restored to a chosen second.
+    Backup,
+    /// pgbench measures what a synchronous standby costs.
+    Cost,
     /// Control: `synchronous` is removed by hand at the lost site. The checker must find missing rows.
     WithoutRule2,
     /// Control: one write makes the lost site a replica and removes `synchronous`. The checker must find missing rows.
     WithoutRule4,
+    /// PostgreSQL 15 becomes 16.
+    MajorUpgrade,
+    /// PostgreSQL 16.9 becomes 16.14.
+    MinorUpgrade,
 }
 
 /// The result of one run.
@@ -86,15 +115,32 @@ impl Case {
         self.loss().is_some() || matches!(self, Self::Move)
     }
 
+    /// Returns the workload with which the case begins.
+    fn document(self, trial: &Trial) -> Value {
+        let mut document = trial.document(match self {
+            Self::ReplicaLost | Self::PodLost => 2,
+            Self::LateInstance | Self::LateStandby => 3,
+            _ => 1,
+        });
+
+        if matches!(self, Self::AcceptedLoss | Self::WithinRpo | Self::BeyondRpo) {
+            document["spec"]["rpo"] = asynchronous::RPO.into();
+        }
+        if matches!(self, Self::WithinRpo | Self::BeyondRpo) {
+            document["spec"]["failover"] = "within-rpo".into();
+        }
+        document
+    }
+
     /// Runs the case once, repairs everything, and checks all rows. Fails if an acknowledged row is missing, or if Verbund does
     /// not behave as the case expects.
     pub async fn run(self, trial: &mut Trial) -> Result<Outcome> {
         if self == Self::NoOperator {
-            return refusals::no_operator(trial);
+            return refusals::no_operator(trial).await;
         }
         trial.deploy().await?;
         trial.federation.kit.forget_losses()?;
-        let roles = trial.settled().await.context("before the case")?;
+        let roles = trial.change(self.document(trial)).await.context("before the case")?;
         let mut outcome = match self {
             Self::LinkCut => faults::lose_active(trial, roles, Loss::LinkCut).await,
             Self::PowerOff => faults::lose_active(trial, roles, Loss::PowerOff).await,
@@ -105,7 +151,21 @@ impl Case {
             Self::StandbyBehind => faults::standby_behind(trial, roles).await,
             Self::BothLost => faults::lose_both(trial, roles).await,
             Self::WalGone => faults::remove_wal(trial, roles).await,
-            Self::PodLost => faults::lose_pod(trial, roles).await,
+            Self::UnsafeRole => refusals::unsafe_role(trial, roles).await,
+            Self::Closed => closed::closed_by_default(trial, roles).await,
+            Self::BusyCheckpointer => instances::busy_checkpointer(trial, roles).await,
+            Self::ConnectionsFull => instances::connections_full(trial, roles).await,
+            Self::AcceptedLoss => asynchronous::accepted_loss(trial, roles).await,
+            Self::WithinRpo => asynchronous::within_rpo(trial, roles).await,
+            Self::BeyondRpo => asynchronous::beyond_rpo(trial, roles).await,
+            Self::ReplicaLost => instances::lose_replica(trial, roles).await,
+            Self::PodLost => instances::lose_pod(trial, roles).await,
+            Self::LateInstance => instances::only_late_instance_left(trial, roles).await,
+            Self::LateStandby => instances::only_late_standby_left(trial, roles).await,
+            Self::Backup => backups::restore_across_failover(trial, roles).await,
+            Self::Cost => cost::measure(trial, roles).await,
+            Self::MajorUpgrade => upgrades::upgrade(trial, "16.9").await,
+            Self::MinorUpgrade => upgrades::upgrade(trial, "16.14").await,
             Self::NoOperator | Self::UnsafeSettings => refusals::unsafe_settings(trial),
             Self::WithoutRule2 => faults::without_rule_2(trial, roles).await,
             Self::WithoutRule4 => faults::without_rule_4(trial, roles).await,

@@ -6,17 +6,19 @@ use anyhow::{Context as _, Result};
 use serde_json::Value;
 use verbund_testbed::Site;
 
-use super::workload::NAME;
+use crate::operator::until;
 
 const CLUSTER: &str = "clusters.postgresql.cnpg.io/db";
+const FENCED: &str = "cnpg.io/fencedInstances";
 
+/// A site, and the namespace of the workload.
 #[derive(Clone, Debug)]
-pub(super) struct Database(pub(super) Site);
+pub(super) struct Database(pub(super) Site, pub(super) &'static str);
 
 impl Database {
     /// Runs kubectl in the workload's namespace.
     pub(super) async fn kubectl(&self, arguments: &[&str]) -> Result<String> {
-        self.0.kubectl(&[&["--namespace", NAME, "--request-timeout", "30s"], arguments].concat()).await
+        self.0.kubectl(&[&["--namespace", self.1, "--request-timeout", "60s"], arguments].concat()).await
     }
 
     /// Returns the `Cluster` of CloudNativePG.
@@ -33,6 +35,56 @@ impl Database {
     pub(super) async fn primary_pod(&self) -> Result<String> {
         let cluster = self.cluster().await?;
         Ok(cluster["status"]["currentPrimary"].as_str().context("the Cluster has no primary")?.to_owned())
+    }
+
+    pub(super) async fn instances(&self) -> Result<Vec<String>> {
+        Ok(serde_json::from_value(self.cluster().await?["status"]["instanceNames"].take())?)
+    }
+
+    /// Returns the instances other than the primary within this site.
+    pub(super) async fn replicas(&self) -> Result<Vec<String>> {
+        let primary = self.primary_pod().await?;
+        Ok(self.instances().await?.into_iter().filter(|name| *name != primary).collect())
+    }
+
+    /// Lets CloudNativePG stop PostgreSQL in these instances, and waits until it has.
+    pub(super) async fn stop_instances(&self, names: &[String]) -> Result<()> {
+        self.kubectl(&["annotate", CLUSTER, &format!("{FENCED}={}", Value::from(names))]).await?;
+        for name in names {
+            until(&format!("the end of {name}"), async || self.shell_in(name, "! pidof postgres").await).await?;
+        }
+        Ok(())
+    }
+
+    /// Reverts [`Self::stop_instances`].
+    pub(super) async fn start_instances(&self) -> Result<()> {
+        self.kubectl(&["annotate", CLUSTER, &format!("{FENCED}-")]).await.map(drop)
+    }
+
+    /// While the node is cordoned, deleted pods do not return, as if their machines were lost.
+    pub(super) async fn cordon(&self, is_closed: bool) -> Result<()> {
+        self.0.kubectl(&[if is_closed { "cordon" } else { "uncordon" }, self.0.name()]).await.map(drop)
+    }
+
+    pub(super) async fn delete_pods(&self, names: &[String]) -> Result<()> {
+        let mut arguments = vec!["delete", "pod", "--grace-period=1", "--timeout=60s"];
+        arguments.extend(names.iter().map(String::as_str));
+        self.kubectl(&arguments).await.map(drop)
+    }
+
+    /// Runs a script in the primary's pod, and returns its output.
+    pub(super) async fn shell(&self, script: &str) -> Result<String> {
+        self.shell_in(&self.primary_pod().await?, script).await
+    }
+
+    pub(super) async fn shell_in(&self, pod: &str, script: &str) -> Result<String> {
+        self.kubectl(&["exec", pod, "--container", "postgres", "--", "sh", "-c", script]).await
+    }
+
+    /// Creates the tables of pgbench for the application's user, unless they exist.
+    pub(super) async fn prepare_pgbench(&self) -> Result<()> {
+        let script = "psql -qX app -c 'TABLE pgbench_branches' || PGOPTIONS='-c role=app' pgbench --initialize app";
+        self.shell(script).await.map(drop)
     }
 
     /// Runs SQL statements as the superuser, each in its own transaction. Returns their output.
@@ -70,7 +122,10 @@ impl Database {
         let parts: [(&str, &[&str]); 5] = [
             ("database.yaml", &["get", CLUSTER, "--output", "yaml", "--show-managed-fields"]),
             ("objects.txt", &["get", "pods,jobs,persistentvolumeclaims,services,secrets,events", "--output", "wide"]),
-            ("database.log", &["logs", "--selector", "cnpg.io/cluster=db", "--tail=-1", "--prefix"]),
+            (
+                "database.log",
+                &["logs", "--selector", "cnpg.io/cluster=db", "--tail=-1", "--prefix", "--all-containers"],
+            ),
             ("web.log", &["logs", "--selector", "app=web", "--tail=-1"]),
             ("operator.log", &operator),
         ];

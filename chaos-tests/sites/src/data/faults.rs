@@ -16,7 +16,7 @@ use crate::operator::until;
 
 /// How long the client writes after the first answer before a test starts programs. CloudNativePG restarts PostgreSQL once after
 /// a promotion, and that gap counts, too.
-const AFTERMATH: Duration = Duration::from_secs(5);
+pub(super) const AFTERMATH: Duration = Duration::from_secs(5);
 /// How long a former primary ignores changes after a planned move, with a margin.
 const AFTER_A_MOVE: Duration = Duration::from_secs(30);
 /// How long the standby is away before the active site is lost.
@@ -59,7 +59,8 @@ pub(super) async fn planned_move(trial: &mut Trial, roles: Roles) -> Result<Outc
     let claims = async || anyhow::Ok([databases[0].claims().await?, databases[1].claims().await?]);
     let before = claims().await?;
     let (begin, to) = (trial.client.now(), trial.federation.cluster_name(roles.standby)?);
-    let reported = format!("$ verbund move\n{}", trial.run(&["move", NAME, "--to", &to, "--yes", "--no-wait"])?);
+    let start = async || trial.run(&["move", NAME, "--to", &to, "--yes", "--no-wait"]);
+    let reported = format!("$ verbund move\n{}", until("the start of the move", start).await?);
     let first = trial.answers(roles.standby).await?;
     let moved = Instant::now();
     trial.moved = Some(moved);
@@ -169,24 +170,6 @@ pub(super) async fn remove_wal(trial: &mut Trial, roles: Roles) -> Result<Outcom
     Ok(Outcome { recovery, reported, ..Outcome::default() })
 }
 
-/// Deletes the primary's pod while each site has two instances. The workload must stay at its site.
-pub(super) async fn lose_pod(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
-    scale(trial, 2).await?;
-    let database = trial.database(roles.active)?;
-    let (pod, begin) = (database.primary_pod().await?, trial.client.now());
-    database.kubectl(&["delete", "pod", &pod, "--grace-period=1"]).await?;
-    let deleted = Instant::now();
-    trial.answers(roles.active).await?;
-    sleep(AFTERMATH).await;
-    let reported = trial.reported()?;
-    ensure!(database.primary_pod().await? != pod, "CloudNativePG did not promote the other instance");
-    let recovery = recovered(trial, roles, deleted).await?;
-    let gap = trial.gap_since(begin);
-    trial.check(roles).await?;
-    scale(trial, 1).await?;
-    Ok(Outcome { gap, recovery, reported, ..Outcome::default() })
-}
-
 /// Removes `synchronous` at the lost site, as an agent would that did not wait for the log.
 pub(super) async fn without_rule_2(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     Loss::AgentKilledThenCut.strike(&mut trial.federation, roles.active).await?;
@@ -225,7 +208,7 @@ async fn finds_missing_rows(trial: &mut Trial, roles: Roles, lost: Duration) -> 
 }
 
 /// Waits until the active site acknowledges rows without its standby. Returns the reports, which must name the workload.
-async fn continues_alone(trial: &Trial, roles: Roles) -> Result<String> {
+pub(super) async fn continues_alone(trial: &Trial, roles: Roles) -> Result<String> {
     trial.answers(roles.active).await?;
     let replication = trial.replication()?;
     ensure!(replication.state != ReplicaState::Current, "a commit did not wait for a current standby: {replication:?}");
@@ -236,7 +219,7 @@ async fn continues_alone(trial: &Trial, roles: Roles) -> Result<String> {
 }
 
 /// Checks that the workload waits for a decision, and that the standby stays a standby. Returns the reports.
-async fn waits_for_a_person(trial: &Trial, roles: Roles) -> Result<String> {
+pub(super) async fn waits_for_a_person(trial: &Trial, roles: Roles) -> Result<String> {
     let (begin, primary) = (trial.client.now(), trial.federation.cluster_name(roles.active)?);
     until("the request for a decision", async || {
         let placed = trial.placed()?;
@@ -265,22 +248,6 @@ fn expect_no_rows(trial: &Trial, member: usize, since: Duration) -> Result<()> {
     let (rows, name) = (accepted_after(&trial.client.rows(), member, since), trial.federation.name(member));
     ensure!(rows.is_empty(), "{name} acknowledged {} rows while it was not the primary: {rows:?}", rows.len());
     Ok(())
-}
-
-/// Changes the number of instances, and waits until they are ready at both sites.
-async fn scale(trial: &mut Trial, instances: u32) -> Result<()> {
-    trial.apply(&trial.document(instances)?)?;
-    for member in trial.members() {
-        let database = trial.database(member)?;
-        until(&format!("{instances} instances at {}", trial.federation.name(member)), async || {
-            let status = &database.cluster().await?["status"];
-            let ready = status["instances"] == instances && status["readyInstances"] == instances;
-            ensure!(ready && status["phase"] == "Cluster in healthy state", "{}", status["phase"]);
-            Ok(())
-        })
-        .await?;
-    }
-    trial.settled().await.map(drop)
 }
 
 impl Roles {

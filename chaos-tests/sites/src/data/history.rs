@@ -15,14 +15,31 @@ pub struct Acknowledged {
     pub answered: Duration,
 }
 
+/// The numbers of the rows in a database.
+pub(super) type Stored = BTreeSet<u64>;
+
 /// Returns the acknowledged rows that `stored` lacks.
-pub(super) fn missing(rows: &[Acknowledged], stored: &BTreeSet<u64>) -> Vec<Acknowledged> {
+pub(super) fn missing(rows: &[Acknowledged], stored: &Stored) -> Vec<Acknowledged> {
     rows.iter().filter(|row| !stored.contains(&row.number)).copied().collect()
 }
 
 /// Returns the rows that `member` acknowledged although they were sent after `since`.
 pub(super) fn accepted_after(rows: &[Acknowledged], member: usize, since: Duration) -> Vec<Acknowledged> {
     rows.iter().filter(|row| row.member == member && row.sent > since).copied().collect()
+}
+
+/// Returns how often, after `since`, a site acknowledged a row that was sent after another site had acknowledged one.
+pub(super) fn site_changes(rows: &[Acknowledged], since: Duration) -> u64 {
+    let mut rows = rows.iter().filter(|row| row.sent > since);
+    let Some(mut first) = rows.next() else { return 0 };
+
+    let mut changes = 0;
+    for row in rows {
+        if row.member != first.member && row.sent > first.answered {
+            (first, changes) = (row, changes + 1);
+        }
+    }
+    changes
 }
 
 /// Returns a user's longest time without an answer between `from` and `until`. A gap that began before `from` counts in full.
@@ -54,6 +71,12 @@ mod tests {
     #[test]
     fn row_sent_before_the_loss_may_be_acknowledged_later() {
         assert_eq!(accepted_after(&ROWS, 0, Duration::from_secs(2)), [ROWS[3]]);
+    }
+
+    #[test]
+    fn only_rows_sent_after_a_change_of_site_change_it_back() {
+        assert_eq!(site_changes(&ROWS, Duration::ZERO), 1);
+        assert_eq!(site_changes(&[&ROWS[..], &[row(5, 0, 11, 12)]].concat(), Duration::ZERO), 2);
     }
 
     #[test]

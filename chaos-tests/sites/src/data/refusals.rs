@@ -1,14 +1,22 @@
 //! Documents that must not run.
 
 use anyhow::{Result, ensure};
+use futures::future::try_join_all;
 use serde_json::{Value, json};
+use verbund_model::resource::Data;
 
 use super::case::Outcome;
-use super::trial::Trial;
+use super::trial::{Roles, Trial};
+use crate::operator::until;
 
-pub(super) fn no_operator(trial: &Trial) -> Result<Outcome> {
+pub(super) async fn no_operator(trial: &Trial) -> Result<Outcome> {
     ensure!(!trial.is_deployed(), "this case must run before all others, because they install the operator");
-    let said = trial.try_apply(&trial.document(1)?)?;
+
+    let programs = trial.programs()?;
+    try_join_all(trial.federation.testbed.started().iter().map(|site| site.define_outdated_kinds(&programs))).await?;
+    trial.measured(Data::GROUP).await?;
+
+    let said = trial.try_apply(&trial.document(1))?;
     let reported = format!("$ verbund apply\n{}{}", said.out, said.err);
     ensure!(reported.contains("CloudNativePG"), "apply does not name the missing operator:\n{reported}");
     let placed = trial.placed()?;
@@ -21,14 +29,32 @@ pub(super) fn unsafe_settings(trial: &Trial) -> Result<Outcome> {
         ("synchronous", json!({ "synchronous": { "method": "any", "number": 1 } })),
         ("synchronous_commit", json!({ "parameters": { "synchronous_commit": "off" } })),
         ("synchronous_commit", json!({ "parameters": { "synchronous_commit": "local" } })),
+        ("fsync", json!({ "parameters": { "fsync": "off" } })),
+        ("wal_level", json!({ "parameters": { "wal_level": "minimal" } })),
     ];
     let mut reported = String::new();
     for (field, postgresql) in settings {
-        let mut document = trial.document(1)?;
+        let mut document = trial.document(1);
         document["spec"]["manifests"][0]["spec"]["postgresql"] = postgresql;
         reported += &refused(trial, &document, field)?;
     }
     Ok(Outcome { reported, ..Outcome::default() })
+}
+
+/// Turns `synchronous_commit` off with SQL, for a role that never writes. `status` must warn.
+pub(super) async fn unsafe_role(trial: &Trial, roles: Roles) -> Result<Outcome> {
+    let database = trial.database(roles.active)?;
+    database.sql(&["CREATE ROLE hasty", "ALTER ROLE hasty SET synchronous_commit = off"]).await?;
+
+    let warned = until("a warning about the setting", async || {
+        let status = trial.status()?;
+        ensure!(status.contains("synchronous_commit"), "{status}");
+        Ok(status)
+    });
+    let warned = warned.await;
+
+    database.sql(&["DROP ROLE hasty"]).await?;
+    Ok(Outcome { reported: warned?, ..Outcome::default() })
 }
 
 /// Returns the refusal. Fails if `apply` accepts the document, or if the refusal does not contain `word`.

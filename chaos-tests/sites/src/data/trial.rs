@@ -11,7 +11,7 @@ use serde_json::Value;
 use verbund_kit::Said;
 use verbund_kit::placements::Placed;
 use verbund_model::resource::{Data, ReplicaState};
-use verbund_testbed::{Component, postgres_image};
+use verbund_testbed::{Component, DatabasePrograms, postgres_image};
 
 use super::client::Client;
 use super::database::Database;
@@ -33,6 +33,7 @@ pub(super) struct Replication {
     pub(super) standby: Option<String>,
     pub(super) state: ReplicaState,
     pub(super) serving: bool,
+    pub(super) epoch: u64,
 }
 
 /// The members that have the two copies.
@@ -40,6 +41,17 @@ pub(super) struct Replication {
 pub(super) struct Roles {
     pub(super) active: usize,
     pub(super) standby: usize,
+}
+
+/// The versions of CloudNativePG at the two sites.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+pub enum Operators {
+    #[default]
+    Newest,
+    /// The oldest version that is supported.
+    Oldest,
+    /// The oldest version at the first site, and the newest one at the second.
+    Mixed,
 }
 
 /// A federation of two sites with clusters and a third voter, and a client that writes to both sites.
@@ -51,7 +63,12 @@ pub struct Trial {
     given_up: BTreeSet<u64>,
     /// End of the last planned move.
     pub(super) moved: Option<Instant>,
-    deployed: bool,
+    /// The document that was applied last. `None` until CloudNativePG is installed.
+    deployed: Option<Value>,
+    /// The image with PostgreSQL.
+    pub(super) image: String,
+    programs: Option<DatabasePrograms>,
+    operators: Operators,
 }
 
 impl Trial {
@@ -70,29 +87,77 @@ impl Trial {
         .await?;
         let addresses = sites.iter().map(|(member, site)| (*member, SocketAddr::from((site.address(), PORT))));
         let client = Client::start(addresses.collect(), Resolver::start(&federation).await?);
-        let trial = Self { federation, client, given_up: BTreeSet::new(), moved: None, deployed: false };
+        let trial = Self {
+            federation,
+            client,
+            given_up: BTreeSet::new(),
+            moved: None,
+            deployed: None,
+            image: postgres_image()?,
+            programs: None,
+            operators: Operators::Newest,
+        };
         trial.measured("testbed").await?;
         Ok(trial)
     }
 
-    /// Installs CloudNativePG, applies the workload, and waits until its standby has every row. Does nothing the second time.
-    pub async fn deploy(&mut self) -> Result<()> {
-        if self.deployed {
-            return Ok(());
-        }
-        try_join_all(self.federation.testbed.started().iter().map(|site| site.install_postgres())).await?;
-        self.measured(Data::GROUP).await?;
-        self.apply(&self.document(1)?)?;
-        self.deployed = true;
-        self.settled().await.map(drop)
+    /// Enforces NetworkPolicies from now on, and allows the cases that need further programs.
+    pub async fn extend(&mut self, programs: DatabasePrograms, operators: Operators) -> Result<()> {
+        try_join_all(self.federation.testbed.started().iter().map(|site| site.enforce_policies(&programs))).await?;
+        (self.programs, self.operators) = (Some(programs), operators);
+        Ok(())
     }
 
-    pub(super) fn is_deployed(&self) -> bool {
-        self.deployed
+    pub(super) fn programs(&self) -> Result<DatabasePrograms> {
+        self.programs.clone().context("this case needs the programs of .ci/databases")
+    }
+
+    /// Installs CloudNativePG, applies the workload, and waits until its standby has every row. Does nothing the second time.
+    pub async fn deploy(&mut self) -> Result<()> {
+        if self.is_deployed() {
+            return Ok(());
+        }
+
+        try_join_all(self.members().into_iter().map(async |member| {
+            let site = self.federation.cluster(member)?;
+            match (self.operators, member) {
+                (Operators::Oldest, _) | (Operators::Mixed, 0) => site.install_oldest_postgres(&self.programs()?).await,
+                _ => site.install_postgres().await,
+            }
+        }))
+        .await?;
+        self.measured(Data::GROUP).await?;
+        self.change(self.document(1)).await.map(drop)
+    }
+
+    /// Applies a document unless it is the last one, and waits until the workload has settled with all its instances.
+    pub(super) async fn change(&mut self, document: Value) -> Result<Roles> {
+        let instances = document["spec"]["manifests"][0]["spec"]["instances"].clone();
+        if self.deployed.as_ref() != Some(&document) {
+            self.apply(&document)?;
+            self.deployed = Some(document);
+        }
+
+        self.settled().await?;
+        for member in self.members() {
+            let database = self.database(member)?;
+            until(&format!("{instances} instances at {}", database.0.name()), async || {
+                let status = &database.cluster().await?["status"];
+                let ready = status["instances"] == instances && status["readyInstances"] == instances;
+                ensure!(ready && status["phase"] == "Cluster in healthy state", "{}", status["phase"]);
+                Ok(())
+            })
+            .await?;
+        }
+        self.settled().await
+    }
+
+    pub(super) const fn is_deployed(&self) -> bool {
+        self.deployed.is_some()
     }
 
     /// Waits until the measurements of both clusters contain `word`.
-    async fn measured(&self, word: &str) -> Result<()> {
+    pub(super) async fn measured(&self, word: &str) -> Result<()> {
         for member in self.members() {
             let name = self.federation.cluster_name(member)?;
             until(&format!("{word} in the measurement of {name}"), async || {
@@ -111,11 +176,11 @@ impl Trial {
     }
 
     pub(super) fn database(&self, member: usize) -> Result<Database> {
-        Ok(Database(self.federation.cluster(member)?.clone()))
+        Ok(Database(self.federation.cluster(member)?.clone(), NAME))
     }
 
-    pub(super) fn document(&self, instances: u32) -> Result<Value> {
-        Ok(workload::document(self.federation.organisation(), &postgres_image()?, instances))
+    pub(super) fn document(&self, instances: u32) -> Value {
+        workload::document(self.federation.organisation(), &self.image, instances, self.federation.testbed.host())
     }
 
     /// Runs `verbund apply`, and accepts any exit code.
@@ -141,7 +206,7 @@ impl Trial {
         self.federation.cli().run(&[&["--context", OPERATOR], arguments].concat())
     }
 
-    fn get(&self, what: &[&str]) -> Result<Value> {
+    pub(super) fn get(&self, what: &[&str]) -> Result<Value> {
         self.federation.cli().json(&[&["--context", OPERATOR, "get"], what].concat())
     }
 
@@ -177,12 +242,16 @@ impl Trial {
         Ok(format!("$ verbund status\n{}$ verbund get incidents --open\n{incidents}", self.status()?))
     }
 
-    /// Waits until one site serves and answers the client, and the other one has every row.
+    /// Waits until one site serves and answers the client, and the other one has every row, or streams if
+    /// commits do not wait for it.
     pub(super) async fn settled(&mut self) -> Result<Roles> {
+        let waits = self.deployed.as_ref().is_none_or(|document| document["spec"]["rpo"] == 0);
+        let state = if waits { ReplicaState::Current } else { ReplicaState::Streaming };
+
         let roles = until(&format!("{NAME} serving at one site, with a current standby"), async || {
             self.federation.kit.sites.iter_mut().try_for_each(verbund_kit::Site::expect_running)?;
             let replication = self.replication()?;
-            ensure!(replication.serving && replication.state == ReplicaState::Current, "{replication:?}");
+            ensure!(replication.serving && replication.state == state, "{replication:?}");
             let placed = self.placed()?;
             ensure!(placed.is_settled() && placed.serving() == Some(&replication.primary), "{placed:?}");
             let standby = replication.standby.context("the replication has no standby")?;
@@ -203,10 +272,14 @@ impl Trial {
 
     /// Returns the rows that were acknowledged until now and that the database at `member` lacks, except those that were given up.
     pub async fn missing(&self, member: usize) -> Result<Vec<Acknowledged>> {
-        let mut rows = self.client.rows();
-        rows.retain(|row| !self.given_up.contains(&row.number));
+        let rows = self.kept_rows();
         let database = self.database(member)?;
         Ok(history::missing(&rows, &until("reading the rows", async || database.rows().await).await?))
+    }
+
+    /// Returns the acknowledged rows, except those that were given up.
+    pub(super) fn kept_rows(&self) -> Vec<Acknowledged> {
+        self.client.rows().into_iter().filter(|row| !self.given_up.contains(&row.number)).collect()
     }
 
     /// Lets later checks ignore these rows.
@@ -216,10 +289,14 @@ impl Trial {
 
     /// Fails unless both databases have every acknowledged row. Returns the number of these rows.
     pub(super) async fn check(&self, roles: Roles) -> Result<usize> {
-        let mut rows = self.client.rows();
-        rows.retain(|row| !self.given_up.contains(&row.number));
+        let rows = self.kept_rows();
         let missing = self.missing(roles.active).await?;
-        ensure!(missing.is_empty(), "LOST: the primary lacks {} acknowledged rows: {missing:?}", missing.len());
+        ensure!(
+            missing.is_empty(),
+            "LOST: the primary lacks {} acknowledged rows, from {:?} on",
+            missing.len(),
+            missing[0]
+        );
         // The standby has these rows on its disk, but shows them only once it has replayed them.
         let standby = self.database(roles.standby)?;
         until("all rows at the standby", async || {
@@ -233,21 +310,26 @@ impl Trial {
     /// Ends all faults after a case has failed, and waits until the workload has settled. Later checks ignore the rows that are
     /// missing now.
     pub async fn repair(&mut self) -> Result<()> {
-        self.federation.testbed.heal()?;
-        for member in self.members() {
-            let site = self.federation.cluster(member)?.clone();
-            site.reconnect_pods()?;
-            if !site.is_alive(Component::Kubelet) {
-                site.power_on().await?;
-            }
-            self.federation.revive(member)?;
-        }
-        if self.deployed {
+        self.end_faults().await?;
+        if self.is_deployed() {
             let roles = self.settled().await?;
             let missing = self.missing(roles.active).await?;
             self.give_up(&missing);
         }
         Ok(())
+    }
+
+    /// Repairs all links, and starts all processes that a fault has ended or paused.
+    pub(super) async fn end_faults(&mut self) -> Result<()> {
+        self.federation.testbed.heal()?;
+        for site in self.federation.testbed.started() {
+            site.reconnect_pods()?;
+            site.limit_processor(None)?;
+            if !site.is_alive(Component::ApiServer) {
+                site.power_on().await?;
+            }
+        }
+        (0..self.federation.kit.sites.len()).try_for_each(|member| self.federation.revive(member))
     }
 
     /// Copies the logs of daemons, agents, operators and databases to the logs of the sites, which outlive the testbed.

@@ -1,5 +1,7 @@
 //! The document of the workload: a database, and a web application that writes to it.
 
+use std::net::Ipv4Addr;
+
 use serde_json::{Value, json};
 use verbund_testbed::WEB_IMAGE;
 
@@ -13,7 +15,7 @@ pub(super) const PORT: u16 = 30_080;
 pub(super) const KEPT_SEGMENTS: u32 = 6;
 
 /// Returns the document for `verbund apply`. `image` is the image with PostgreSQL.
-pub(super) fn document(organisation: &str, image: &str, instances: u32) -> Value {
+pub(super) fn document(organisation: &str, image: &str, instances: u32, client: Ipv4Addr) -> Value {
     json!({
         "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": NAME },
         "spec": {
@@ -21,12 +23,12 @@ pub(super) fn document(organisation: &str, image: &str, instances: u32) -> Value
             "requirements": {
                 "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal", "stage": "production",
                 "networks": ["landesnetz"], "storageClasses": ["testbed"],
-                "amounts": { "cpuMillis": 500, "memoryBytes": 1_u64 << 30, "storageBytes": 4_u64 << 30, "pods": 3 },
+                "amounts": { "cpuMillis": 500, "memoryBytes": 2_u64 << 30, "storageBytes": 4_u64 << 30, "pods": 5 },
             },
             "mode": { "exclusive": { "fence": "data" } }, "standby": { "distance": "georedundant" },
             "stopBudget": 2_000, "rpo": 0, "rto": 10, "failover": "automatic",
             "data": { "postgres": "db" }, "names": [{ "host": HOST }],
-            "manifests": [database(image, instances), web(), service()],
+            "manifests": [database(image, instances), web(), service(), policy(client)],
         },
     })
 }
@@ -39,9 +41,41 @@ fn database(image: &str, instances: u32) -> Value {
         "spec": {
             "instances": instances, "imageName": image, "imagePullPolicy": "Never",
             "storage": { "size": "1Gi" },
-            "resources": { "requests": { "cpu": "200m", "memory": "256Mi" } },
+            "resources": { "requests": { "cpu": "100m", "memory": "256Mi" } },
             "postgresql": { "parameters": { "wal_keep_size": format!("{}MB", KEPT_SEGMENTS * 16) } },
             "bootstrap": { "initdb": { "database": "app", "owner": "app", "postInitApplicationSQL": tables } },
+        },
+    })
+}
+
+/// Adds a pod in which pgbench runs 20 transactions a second, and connects again after each failure.
+pub(super) fn with_pgbench(mut document: Value) -> Value {
+    let image = document["spec"]["manifests"][0]["spec"]["imageName"].clone();
+    let labels = json!({ "app": "pgbench" });
+    let script =
+        "trap 'exit 0' TERM; while :; do pgbench --no-vacuum --client 4 --rate 20 --time 60 & wait; sleep 1; done";
+
+    let mut load = web();
+    load["metadata"]["name"] = "pgbench".into();
+    load["spec"]["selector"]["matchLabels"] = labels.clone();
+    load["spec"]["template"]["metadata"]["labels"] = labels;
+    let container = &mut load["spec"]["template"]["spec"]["containers"][0];
+    (container["image"], container["command"]) = (image, json!(["sh", "-c", script]));
+    container.as_object_mut().and_then(|fields| fields.remove("startupProbe"));
+
+    document["spec"]["manifests"].as_array_mut().into_iter().for_each(|all| all.push(load.clone()));
+    document
+}
+
+/// Lets the workload's pods reach the database, and the client on the machine itself reach the application.
+fn policy(client: Ipv4Addr) -> Value {
+    json!({
+        "apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": { "name": "web" },
+        "spec": {
+            "podSelector": { "matchExpressions": [{ "key": "app", "operator": "In", "values": ["web", "pgbench"] }] },
+            "policyTypes": ["Ingress", "Egress"],
+            "ingress": [{ "from": [{ "ipBlock": { "cidr": format!("{client}/32") } }], "ports": [{ "port": 8080 }] }],
+            "egress": [{ "to": [{ "podSelector": {} }], "ports": [{ "port": 5432 }] }],
         },
     })
 }

@@ -40,7 +40,7 @@ impl Blob {
 
 pub(super) fn write(image: &Image, file: &Path) -> Result<()> {
     let layer = Blob::of(layer(image)?);
-    let mut runs = json!({"Entrypoint": image.command, "Env": ["PATH=/usr/sbin:/usr/bin:/sbin:/bin"]});
+    let mut runs = json!({"Entrypoint": image.command, "Env": ["PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"]});
     if let Some(signal) = &image.stop_signal {
         runs["StopSignal"] = signal.as_str().into();
     }

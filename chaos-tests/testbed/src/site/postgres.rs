@@ -13,12 +13,23 @@ use crate::wait::until;
 /// Image of the application in `postgres/web`, which writes numbered rows.
 pub const WEB_IMAGE: &str = "verbund.de/testbed/web:1";
 const OPERATOR_IMAGE: &str = "verbund.de/testbed/cloudnative-pg:1";
-/// The programs that CloudNativePG starts, and `psql`.
-const PROGRAMS: [&str; 8] =
-    ["initdb", "pg_basebackup", "pg_controldata", "pg_ctl", "pg_isready", "pg_rewind", "postgres", "psql"];
+/// The programs that CloudNativePG starts, and two clients.
+const PROGRAMS: [&str; 11] = [
+    "initdb",
+    "pg_basebackup",
+    "pg_config",
+    "pg_controldata",
+    "pg_ctl",
+    "pg_isready",
+    "pg_resetwal",
+    "pg_rewind",
+    "pgbench",
+    "postgres",
+    "psql",
+];
 const LIBRARIES: [&str; 3] = ["dict_snowball.so", "libpqwalreceiver.so", "plpgsql.so"];
 /// The user id under which CloudNativePG runs PostgreSQL.
-const USER: u32 = 26;
+pub(super) const USER: u32 = 26;
 /// The API server accepts this object only if the operator's webhooks answer.
 const PROBE: &str = "{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: probe, namespace: default}, \
                      spec: {instances: 1, storage: {size: 1Gi}}}";
@@ -33,11 +44,15 @@ impl Site {
     /// Installs CloudNativePG from the manifests of its release, loads [`postgres_image`] and [`WEB_IMAGE`], and waits until the
     /// operator answers. Call [`Site::start_services`] first. Databases also need [`Site::offer_volumes`].
     pub async fn install_postgres(&self) -> Result<()> {
-        self.load(&operator()?).await?;
-        self.load(&postgresql()?).await?;
+        self.install_operator(&addition("bin/manager")?, &addition("operator.yaml")?).await
+    }
+
+    pub(super) async fn install_operator(&self, manager: &Path, manifests: &Path) -> Result<()> {
+        self.load(&operator(manager)?).await?;
+        self.load(&postgresql(&postgres_image()?, Vec::new())?).await?;
         let web = ImageFile::copy(&addition("bin/web")?, "/web", 0o755);
         self.load(&Image::with_files(WEB_IMAGE, [web])?.runs(["/web"])).await?;
-        self.apply(&with_our_image(&fs::read_to_string(addition("operator.yaml")?)?)?).await?;
+        self.apply(&with_our_image(&fs::read_to_string(manifests)?)?).await?;
         self.rolled_out("cnpg-system", "deployment/cnpg-controller-manager").await?;
         let probe = self.layout.path("images/probe.yaml");
         fs::write(&probe, format!("---\n{PROBE}\n"))?;
@@ -54,16 +69,16 @@ fn with_our_image(manifests: &str) -> Result<String> {
     Ok(manifests.replace(image, OPERATOR_IMAGE).replace("imagePullPolicy: Always", "imagePullPolicy: Never"))
 }
 
-fn operator() -> Result<Image> {
+fn operator(manager: &Path) -> Result<Image> {
     let path = format!("/operator/manager_{}", architecture());
-    let files = [ImageFile::copy(&addition("bin/manager")?, &path, 0o755), ImageFile::link(&path, "/manager")];
+    let files = [ImageFile::copy(manager, &path, 0o755), ImageFile::link(&path, "/manager")];
     Image::with_files(OPERATOR_IMAGE, files)
 }
 
-fn postgresql() -> Result<Image> {
+/// Returns an image with Debian's PostgreSQL and further files.
+pub(super) fn postgresql(reference: &str, mut files: Vec<ImageFile>) -> Result<Image> {
     let root = addition("programs")?;
     let home = format!("usr/lib/postgresql/{}", version(&root)?);
-    let mut files = Vec::new();
     let programs = PROGRAMS.iter().map(|name| format!("{home}/bin/{name}"));
     for path in programs.chain(LIBRARIES.iter().map(|name| format!("{home}/lib/{name}"))) {
         files.extend(ImageFile::unpacked_program(&root, &root.join(&path), &path)?);
@@ -73,7 +88,7 @@ fn postgresql() -> Result<Image> {
         files.extend(ImageFile::folder(&root.join(path), path)?);
     }
     files.push(ImageFile::link("Etc/UTC", "/usr/share/zoneinfo/UTC"));
-    Ok(Image::with_files(&postgres_image()?, files)?.and_busybox()?.and_user("postgres", USER))
+    Ok(Image::with_files(reference, files)?.and_busybox()?.and_user("postgres", USER))
 }
 
 /// Returns the major version of the PostgreSQL that is unpacked below `root`.

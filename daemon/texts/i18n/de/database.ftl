@@ -25,7 +25,11 @@ lag-unmeasured = der Rückstand wird nicht gemessen; dafür braucht es Log-Forma
 replica-current = synchron, hat jede bestätigte Zeile
 
 database-format = { $workload }: { $field } braucht das Log-Format { $format }, aber der Verbund verwendet Format { $current }
-database-no-operator = { $workload } braucht den Operator CloudNativePG, der auf { $clusters } fehlt. Der Plattformbetreiber dort muss ihn installieren.
+database-no-operator = { $workload } braucht den Operator CloudNativePG ab 1.28, der auf { $clusters } fehlt. Der Plattformbetreiber dort muss ihn installieren.
+database-no-image = { $workload }: Sein Cluster hat weder imageName noch imageCatalogRef, daher wählt der Operator jedes Standorts eine Version von PostgreSQL. Verschiedene Versionen können nicht replizieren.
+database-storage = { $workload }: Seine Datenbank belegt an jedem Standort { $claimed } MiB, aber amounts.storageBytes ist { $stated } MiB. Den Wert erhöhen; sonst passen die Volumes womöglich nicht.
+database-sets-commits = { $workload }: Das SQL in bootstrap nennt synchronous_commit. Mit „off“ oder „local“ verliert ein Failover bestätigte Zeilen, auch mit rpo: 0.
+database-no-schedule = { $workload }: Seine Datenbank hat ein Archiv, aber kein ScheduledBackup. Eines ergänzen; sonst lässt sich aus dem Archiv des Standbys nichts wiederherstellen.
 database-ca-sealed = { $workload }: Die CA seiner Datenbank ist als Geheimnis { $secret } für { $sites } versiegelt.
 database-ca-sites = { $workload }: Die CA seiner Datenbank lässt sich nur bei { $sites } öffnen. Um sie für einen weiteren Standort zu versiegeln, dort ausführen: verbund secret reseal { $secret } --workload { $workload } --data-dir VERZEICHNIS --to STANDORT
 database-ca-keys = das Geheimnis { $secret } ist die CA der Datenbank und braucht die Schlüssel ca.crt und ca.key, hat aber { $keys }

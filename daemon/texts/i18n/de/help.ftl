@@ -328,6 +328,7 @@ help-agent-run_guard-user = Benutzernummer, die in jedem Pod den Wächter kopier
 help-agent-run_registry-ca = Datei mit CA-Zertifikaten (PEM), denen bei Registries zusätzlich vertraut wird. Der Agent liest dort, welches Programm ein Image startet.
 help-agent-run_images-to = Registry des eigenen Standorts, auf Wunsch mit einem Ordner, etwa registry.example/verbund. Der Agent kopiert jedes Image dorthin und verwendet die Kopien. So starten Workloads auch, wenn andere Registries nicht erreichbar sind.
 help-agent-run_images-login = Docker-Konfigurationsdatei mit dem Login für diese Registry.
+help-agent-run_database-sources = Netze, die sich mit replizierten Datenbanken verbinden dürfen, durch Kommas getrennt, etwa 192.0.2.0/24. Nötig sind die der anderen Standorte und aller Clients außerhalb des Workloads (Vorgabe: alle).
 help-agent-run_proxy-address = HTTP-CONNECT-Proxy, über den der Agent Registries erreicht, außer der seines Standorts (Vorgabe: keiner).
 help-agent-run_proxy-credentials-file = Datei mit Benutzer:Passwort für den Proxy.
 help-agent-run_proxy-except = Weitere Hosts, die der Agent ohne Proxy erreicht, durch Kommas getrennt: Namen, IP-Adressen oder Domains wie .nord.example.

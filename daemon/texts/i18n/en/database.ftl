@@ -25,7 +25,11 @@ lag-unmeasured = the lag is not measured; that needs log format 7 and updated ag
 replica-current = synchronous, has every acknowledged row
 
 database-format = { $workload }: { $field } needs log format { $format }, but the federation uses format { $current }
-database-no-operator = { $workload } needs the CloudNativePG operator, which is missing on { $clusters }. Ask the Plattformbetreiber there to install it.
+database-no-operator = { $workload } needs the CloudNativePG operator, 1.28 or newer, which is missing on { $clusters }. Ask the Plattformbetreiber there to install it.
+database-no-image = { $workload }: its Cluster has no imageName or imageCatalogRef, so each site's operator chooses a version of PostgreSQL. Different versions cannot replicate.
+database-storage = { $workload }: its database claims { $claimed } MiB at each site, but amounts.storageBytes is { $stated } MiB. Raise it; otherwise the volumes may not fit.
+database-sets-commits = { $workload }: the SQL in bootstrap mentions synchronous_commit. With "off" or "local", a failover loses acknowledged rows, also with rpo: 0.
+database-no-schedule = { $workload }: its database has an archive, but no ScheduledBackup. Add one; otherwise nothing can be restored from the standby's archive.
 database-ca-sealed = { $workload }: the CA of its database is sealed as the secret { $secret } for { $sites }.
 database-ca-sites = { $workload }: only { $sites } can open the CA of its database. To seal it for another site, run this at one of them: verbund secret reseal { $secret } --workload { $workload } --data-dir DIR --to SITE
 database-ca-keys = the secret { $secret } must be the CA of the database, with the keys ca.crt and ca.key, but it has { $keys }

@@ -328,6 +328,7 @@ help-agent-run_guard-user = User id that copies the guard in each pod, or "clust
 help-agent-run_registry-ca = File with CA certificates (PEM) to trust for registries, besides the usual ones. The agent reads there which program an image starts.
 help-agent-run_images-to = Registry of the cluster's site, with an optional folder, such as registry.example/verbund. The agent copies every image there and uses the copies, so that workloads start while other registries are unreachable.
 help-agent-run_images-login = Docker configuration file with the login for that registry.
+help-agent-run_database-sources = Networks that may connect to replicated databases, separated by commas, such as 192.0.2.0/24. Name those of the other sites and of all clients outside the workload (default: all).
 help-agent-run_proxy-address = HTTP CONNECT proxy through which the agent reaches registries, except that of its site (default: none).
 help-agent-run_proxy-credentials-file = File with user:password for the proxy.
 help-agent-run_proxy-except = Further hosts to reach without the proxy, separated by commas: names, IP addresses, or domains such as .nord.example.

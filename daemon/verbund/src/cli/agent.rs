@@ -53,6 +53,8 @@ pub struct AgentRun {
     pub images_to: Option<String>,
     #[arg(long, value_name = "FILE", requires = "images_to")]
     pub images_login: Option<PathBuf>,
+    #[arg(long, value_name = "CIDR", value_delimiter = ',')]
+    pub database_sources: Vec<ipnet::IpNet>,
     #[arg(long, value_name = "HOST:PORT")]
     pub proxy_address: Option<String>,
     #[arg(long, value_name = "FILE", requires = "proxy_address")]

@@ -70,7 +70,7 @@ fn chart_values_become_valid_agent_options() {
         "image=r.example/verbund:2,secondImage=r.example/verbund:1,guardImage=r.example/guard:1,guardImagePresent=true,\
          openshift=true,ipv6=true,registryCaConfigMap=authorities,imagesTo=r.example/verbund,imagesLoginSecret=login,\
          proxy.address=proxy.example:3128,proxy.credentialsSecret=proxy,proxy.except={a.example,.b.example},\
-         logLevel=debug,logFormat=json",
+         databaseSources={192.0.2.0/24,2001:db8::/32},logLevel=debug,logFormat=json",
     )
     .unwrap();
     let (first, second) = (pod(&objects, "verbund-agent"), pod(&objects, "verbund-agent-2"));
@@ -85,6 +85,7 @@ fn chart_values_become_valid_agent_options() {
     let mounts = first["containers"][0]["volumeMounts"].as_array().unwrap();
     assert_eq!(one.images_to.as_deref(), Some("r.example/verbund"));
     assert_eq!(one.proxy_address.as_deref(), Some("proxy.example:3128"));
+    assert_eq!(one.database_sources.len(), 2);
     assert_eq!(one.proxy_except, ["a.example", ".b.example"]);
     for file in [one.registry_ca.unwrap(), one.images_login.unwrap(), one.proxy_credentials_file.unwrap()] {
         let is_mounted = |mount: &Value| file.parent() == mount["mountPath"].as_str().map(std::path::Path::new);

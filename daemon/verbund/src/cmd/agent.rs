@@ -139,7 +139,7 @@ async fn run_agent<D: Driver>(
     let signal = stop_signal();
     let clock = Arc::new(SystemClock);
     let mut config = AgentConfig::new(enrolment.cluster.clone());
-    guard_settings(&mut config.settings, options);
+    complete_settings(&mut config.settings, options);
     let cluster = enrolment.cluster.clone();
     let (stage, stages) = tokio::sync::watch::channel(Stage::Starting);
     if let Some(address) = options.metrics_listen {
@@ -193,7 +193,7 @@ async fn run_agent<D: Driver>(
     ended
 }
 
-fn guard_settings(settings: &mut verbund_agent_core::Settings, options: &AgentRun) {
+fn complete_settings(settings: &mut verbund_agent_core::Settings, options: &AgentRun) {
     if let Some(image) = &options.guard_image {
         settings.guard_image.clone_from(image);
     }
@@ -203,6 +203,7 @@ fn guard_settings(settings: &mut verbund_agent_core::Settings, options: &AgentRu
     settings.guard_user = options.guard_user.0.map(u32::from);
     let desks: Vec<String> = options.guard_desk.iter().map(SocketAddr::to_string).collect();
     settings.guard_desk = desks.join(",");
+    settings.database_sources = options.database_sources.iter().map(|network| network.trunc().to_string()).collect();
 }
 
 /// Opens the socket for guards, if there is an address. The returned future answers them and ends only with an error.

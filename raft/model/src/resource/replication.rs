@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{Address, Measurement, Millis};
+use super::{Address, ApiKind, Measurement, Millis};
 use crate::id::{ClusterName, SecretName, WorkloadName};
 
 /// A database that follows the workload to its standby.
@@ -24,6 +24,12 @@ pub struct Data {
 impl Data {
     /// API group of CloudNativePG.
     pub const GROUP: &str = "postgresql.cnpg.io";
+
+    /// Returns the kind that a cluster reports only if its CloudNativePG is new enough: 1.28 or later.
+    #[must_use]
+    pub fn required_kind() -> ApiKind {
+        ApiKind { group: Self::GROUP.to_owned(), version: "v1".to_owned(), kind: "FailoverQuorum".to_owned() }
+    }
 
     /// Returns true if a Kubernetes object is the `Cluster` of this database.
     #[must_use]

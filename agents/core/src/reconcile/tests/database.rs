@@ -11,6 +11,8 @@ use super::*;
 use crate::desired::{DesiredDatabase, Measuring};
 use crate::postgres::{Database, Sample, Seen};
 
+const KINDS: [&str; 3] =
+    ["postgresql.cnpg.io/v1/Cluster", "postgresql.cnpg.io/v1/ScheduledBackup", "barmancloud.cnpg.io/v1/ObjectStore"];
 const END: WalEnd = WalEnd { major: 17, timeline: 1, position: 100 };
 const WRITABLE: Sample = Sample {
     writable: true,
@@ -62,6 +64,8 @@ struct Site {
     copy: DesiredCopy,
     seen: Seen,
     given: Given,
+    /// The time at which the API server has created the `Cluster`.
+    created: Option<&'static str>,
 }
 
 impl Site {
@@ -83,7 +87,13 @@ impl Site {
             replication: None,
             measuring: None,
         });
-        Self { toy: Toy::default(), copy, seen: Seen { claims: Some(0), ..Seen::default() }, given: HELD }
+        Self {
+            toy: Toy::default(),
+            copy,
+            seen: Seen { claims: Some(0), ..Seen::default() },
+            given: HELD,
+            created: None,
+        }
     }
 
     fn primary() -> Self {
@@ -133,7 +143,9 @@ impl Site {
     /// Runs some rounds, and returns all their actions.
     fn run(&mut self) -> Vec<Action> {
         let mut fixture = ClusterFixture::new();
-        fixture.scopes.insert(samples::kind("postgresql.cnpg.io/v1/Cluster"), Scope::Namespaced);
+        for kind in KINDS {
+            fixture.scopes.insert(samples::kind(kind), Scope::Namespaced);
+        }
         let mut all = Vec::new();
         for _ in 0..8 {
             let observed = self.toy.observe();
@@ -146,6 +158,9 @@ impl Site {
             actions.iter().for_each(|action| self.toy.carry_out(&action.act).unwrap());
             if let Some((live, status)) = self.live().zip(status) {
                 live["status"] = status;
+            }
+            if let Some((created, live)) = self.created.zip(self.live()) {
+                live["metadata"]["creationTimestamp"] = created.into();
             }
             self.toy.settle();
             all.extend(actions);
@@ -463,6 +478,54 @@ fn image_stays_until_the_manifest_names_another() {
     site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
     assert_eq!(site.spec()["imageName"], "mirror/postgres:16.4");
     assert_eq!(with_image(site, "postgres:16.5").spec()["imageName"], "postgres:16.5");
+}
+
+/// The owner adds an archive and a schedule of this method.
+fn with_backups(mut site: Site, method: &str) -> Site {
+    let object = |api: &str, kind: &str, name: &str, spec: Value| json!({ "apiVersion": api, "kind": kind, "metadata": { "name": name }, "spec": spec });
+    let plugin = json!({ "name": "barman-cloud.cloudnative-pg.io", "parameters": { "barmanObjectName": "store" } });
+    let database = json!({ "plugins": [plugin], "backup": { "barmanObjectStore": { "serverName": "akten" } } });
+    let schedule = json!({ "cluster": { "name": "db" }, "method": method });
+    let all = [
+        object("postgresql.cnpg.io/v1", "Cluster", "db", database),
+        object("postgresql.cnpg.io/v1", "ScheduledBackup", "daily", schedule),
+        object("barmancloud.cnpg.io/v1", "ObjectStore", "store", json!({})),
+    ];
+
+    site.copy.manifests = all.iter().map(|one| verbund_model::Document::from_value(one).unwrap()).collect();
+    site.created = Some("2026-01-02T03:04:05Z");
+    site.run();
+    site
+}
+
+fn names_of<'a>(site: &'a Site, kind: &str) -> Vec<&'a str> {
+    site.toy.objects.keys().filter(|key| key.kind.kind == kind).map(|key| key.name.as_str()).collect()
+}
+
+#[test]
+fn first_database_keeps_the_names_of_its_backups() {
+    let mut site = with_backups(Site::primary(), "plugin");
+
+    assert_eq!(site.spec()["plugins"][0]["parameters"]["serverName"], Value::Null);
+    assert_eq!(names_of(&site, "ScheduledBackup"), ["daily"]);
+}
+
+#[test]
+fn each_copy_has_its_own_archive_and_schedule() {
+    let mut site = with_backups(Site::standby(), "plugin");
+    assert_eq!(site.spec()["plugins"][0]["parameters"]["serverName"], "db-alpha-20260102030405");
+    assert_eq!(site.spec()["backup"]["barmanObjectStore"]["serverName"], "akten-alpha-20260102030405");
+    assert_eq!(names_of(&site, "ObjectStore"), ["store"]);
+
+    site.created = Some("2026-02-02T03:04:05Z");
+    site.run();
+    assert_eq!(names_of(&site, "ScheduledBackup"), ["daily-20260202030405"]);
+    assert!(site.toy.objects.values().any(|object| object["spec"]["immediate"] == true));
+}
+
+#[test]
+fn standby_takes_no_snapshots() {
+    assert!(names_of(&with_backups(Site::standby(), "volumeSnapshot"), "ScheduledBackup").is_empty());
 }
 
 #[test]

@@ -18,8 +18,6 @@ const WORKLOAD: &str = "portal";
 /// Goals in seconds until the workload writes elsewhere, with each profile of timings.
 const STANDARD_GOAL: f64 = 12.0;
 const QUICK_GOAL: f64 = 4.0;
-/// How many seconds later the standard timings find a site lost.
-const STANDARD_LATER: f64 = 7.0;
 
 /// Measures the time from the loss of a site until its workloads run and answer elsewhere, on real clusters. Needs root.
 #[derive(Parser)]
@@ -64,10 +62,9 @@ async fn run(options: &Options) -> Result<()> {
         let cases = containers(&directory.join(format!("c{number}")), &plan, options.runs).await?;
         let results = postgres(&directory.join(format!("p{number}")), &plan, options.runs).await?;
 
-        let later = if condition.is_quick() { 0.0 } else { STANDARD_LATER };
         let mut measured = report(&cases, condition);
-        println!("{}", data::table(&results, later).trim_end());
-        measured.extend(data::rows(&results, later));
+        println!("{}", data::table(&results, condition.is_quick()).trim_end());
+        measured.extend(data::rows(&results, condition.is_quick()));
         rows.extend(measured.into_iter().map(|row| Row { case: format!("{}, {condition}", row.case), ..row }));
     }
     let out = options.list.write(NAME, &rows)?;

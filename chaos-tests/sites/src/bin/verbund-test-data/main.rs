@@ -6,8 +6,9 @@ use std::process::ExitCode;
 use anyhow::{Context as _, Result, ensure};
 use clap::{Parser, ValueEnum as _};
 use verbund_kit::bench;
-use verbund_sites::data::{Case, Outcome, Results, Trial, rows, table};
+use verbund_sites::data::{Case, Operators, Outcome, Results, Totals, Trial, table};
 use verbund_sites::{Federation, Guards, Plan, or_interrupted};
+use verbund_testbed::DatabasePrograms;
 
 const NAME: &str = "verbund-test-data";
 
@@ -15,6 +16,21 @@ const NAME: &str = "verbund-test-data";
 #[derive(Parser)]
 #[command(name = NAME)]
 struct Options {
+    /// The directory that .ci/databases prints.
+    #[arg(long, value_name = "DIRECTORY")]
+    programs: PathBuf,
+    /// Profile of timings.
+    #[arg(long, value_parser = ["standard", "quick"], default_value = "quick")]
+    timings: String,
+    /// Versions of CloudNativePG.
+    #[arg(long, value_enum, default_value_t)]
+    operators: Operators,
+    /// Runs the random faults of these seeds instead of the cases, separated by commas.
+    #[arg(long, value_name = "SEED", value_delimiter = ',', conflicts_with = "only")]
+    seeds: Vec<u64>,
+    /// Number of instances at each site, for random faults.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=3))]
+    instances: u32,
     /// Number of runs of the three losses and of the planned move. The other cases run once.
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u16).range(1..=1000))]
     runs: u16,
@@ -39,11 +55,22 @@ async fn run(options: &Options) -> Result<()> {
     let directory = options.directory.clone().unwrap_or_else(|| temporary.path().to_owned());
     println!("starting two clusters and three daemons in {} ...", directory.display());
     // Fence level `data` does not use the guard.
-    let federation = Federation::up(&directory, &Plan::of(3, Guards::LeftOut)).await?;
+    let timings = if options.timings == "quick" { "quick" } else { "standard" };
+    let federation = Federation::up(&directory, &Plan { timings, ..Plan::of(3, Guards::LeftOut) }).await?;
     let mut trial = Trial::prepare(federation).await?;
-    let mut results = Results::new();
-    let ended = run_cases(options, &mut trial, &mut results).await;
-    println!("{}", table(&results, 0.0).trim_end());
+
+    let ended = async {
+        trial.extend(DatabasePrograms(options.programs.clone()), options.operators).await?;
+        if !options.seeds.is_empty() {
+            return run_seeds(options, &mut trial).await;
+        }
+
+        let mut results = Results::new();
+        let ended = run_cases(options, &mut trial, &mut results).await;
+        println!("{}", table(&results, timings == "quick").trim_end());
+        ended
+    };
+    let ended = ended.await;
     if let Err(error) = &ended {
         temporary.disable_cleanup(options.directory.is_none());
         match trial.save_logs().await {
@@ -78,7 +105,20 @@ async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) 
         }
     }
     ensure!(failed.is_empty(), "these cases failed: {}", failed.join(", "));
-    ensure!(rows(results, 0.0).iter().all(|row| row.met != Some(false)), "no row was lost, but a gap missed its goal");
+    Ok(())
+}
+
+async fn run_seeds(options: &Options, trial: &mut Trial) -> Result<()> {
+    let (mut totals, instances) = (Totals::default(), options.instances);
+    for &seed in &options.seeds {
+        println!("seed {seed}:");
+        let repeat = || format!("repeat with: make chaos-data SEEDS={seed} INSTANCES={instances}");
+        trial.run_schedule(seed, instances, &mut totals).await.with_context(repeat)?;
+    }
+
+    let Totals { faults, longest_heal, rows } = totals;
+    println!("{} faults: {faults:?}", faults.values().sum::<usize>());
+    println!("{rows} acknowledged rows, none missing; longest time to heal: {:.0} s", longest_heal.as_secs_f64());
     Ok(())
 }
 

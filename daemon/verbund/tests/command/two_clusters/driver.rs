@@ -30,7 +30,11 @@ pub struct TestCluster {
 impl TestCluster {
     pub fn new(address: &'static str, has_operator: bool) -> Arc<Self> {
         let kind = ObjectKey::new("postgresql.cnpg.io/v1", "Cluster", None, "").kind;
-        let kinds = has_operator.then_some((kind, Scope::Namespaced)).into_iter().collect();
+        let kinds = [kind, Data::required_kind()]
+            .into_iter()
+            .filter(|_| has_operator)
+            .map(|kind| (kind, Scope::Namespaced))
+            .collect();
         let simulated = Simulated::new(Shape { kinds, ..Shape::default() });
         Arc::new(Self {
             simulated,

@@ -1,0 +1,79 @@
+//! Cases in which commits do not wait for the standby.
+
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, ensure};
+use tokio::time::sleep;
+
+use super::case::Outcome;
+use super::faults::waits_for_a_person;
+use super::trial::{Roles, Trial};
+use super::workload::NAME;
+use crate::failover::Loss;
+use crate::operator::until;
+
+/// The `rpo` of these cases, in seconds.
+pub(super) const RPO: u32 = 60;
+
+/// Cuts the active site off, and accepts the loss of rows. Then its database must not accept a row from any client.
+pub(super) async fn accepted_loss(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let begin = trial.client.now();
+    Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;
+    let reported = waits_for_a_person(trial, roles).await?;
+
+    trial.run(&["failover", NAME, "--yes", "--no-wait", "--accept", "data-loss"])?;
+    trial.answers(roles.standby).await?;
+    let written = trial.database(roles.active)?.sql(&["INSERT INTO rows VALUES (-1)"]).await;
+
+    let lost = give_up_old_site(trial, roles, begin).await?;
+    ensure!(written.is_err(), "LOST: the old primary acknowledged a row after the failover");
+    Ok(Outcome { lost, reported, ..Outcome::default() })
+}
+
+/// Cuts the active site off. The workload must fail over without a person, and the incident must state the window.
+pub(super) async fn within_rpo(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let begin = trial.client.now();
+    Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;
+    trial.answers(roles.standby).await?;
+
+    let (gap, reported) = (trial.gap_since(begin), trial.reported()?);
+    let incidents = trial.run(&["get", "incidents", "--open", "-o", "json"])?;
+
+    let lost = give_up_old_site(trial, roles, begin).await?;
+    ensure!(incidents.contains("\"since\""), "no incident states the window: {incidents}");
+    Ok(Outcome { gap, lost, reported, ..Outcome::default() })
+}
+
+/// Breaks the replication for longer than `rpo`, and then loses the active site. A person must decide.
+pub(super) async fn beyond_rpo(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let standby = trial.database(roles.standby)?;
+    standby.0.cut_off_pods()?;
+    sleep(Duration::from_secs(RPO.into())).await;
+
+    let described = trial.say(&["describe", "standby", NAME])?.out;
+    ensure!(described.contains("behind"), "the lag is not shown:\n{described}");
+
+    Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;
+    standby.0.reconnect_pods()?;
+    let reported = waits_for_a_person(trial, roles).await?;
+
+    Loss::LinkCut.mend(&mut trial.federation, roles.active).await?;
+    Ok(Outcome { reported: format!("$ verbund describe standby\n{described}{reported}"), ..Outcome::default() })
+}
+
+/// Lets the old site return, and gives up its database. Returns the number of lost rows, which must all be from the seconds
+/// after `begin`, or just before.
+async fn give_up_old_site(trial: &mut Trial, roles: Roles, begin: Duration) -> Result<usize> {
+    let lost = trial.missing(roles.standby).await?;
+    let early = lost.iter().find(|row| row.answered + Duration::from_secs(1) < begin);
+    ensure!(early.is_none(), "LOST: {early:?} was acknowledged before the loss");
+    trial.give_up(&lost);
+
+    Loss::LinkCut.mend(&mut trial.federation, roles.active).await?;
+    trial.federation.kit.returned(roles.active).await?;
+
+    let cluster = trial.federation.cluster_name(roles.active)?;
+    let delete = async || trial.run(&["delete", "data", NAME, "--cluster", &cluster, "--yes"]);
+    until("giving up the old database", delete).await.context("after the return of the old site")?;
+    Ok(lost.len())
+}

@@ -1,0 +1,151 @@
+//! Cases with several instances at each site, and with a primary that is too busy to answer.
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use tokio::time::sleep;
+use verbund_model::resource::ReplicaState;
+
+use super::case::Outcome;
+use super::faults::{AFTERMATH, continues_alone};
+use super::trial::{Roles, Trial};
+use crate::failover::Loss;
+use crate::operator::until;
+
+/// How long a fault lasts. That is enough for CloudNativePG to promote an instance, and for an agent to delete a database.
+const OUTAGE: Duration = Duration::from_secs(60);
+/// How long a test watches whether a standby becomes current.
+const JOINING: Duration = Duration::from_secs(20);
+/// Stops the checkpointer in the middle of a checkpoint, as slow storage would. Prints its process id.
+const STOP_CHECKPOINTER: &str = r#"
+ask() { psql -AtX -c "SELECT $1 FROM pg_stat_activity WHERE backend_type = 'checkpointer'"; }
+pid=$(ask pid)
+psql -qX -c 'CREATE TABLE IF NOT EXISTS filler (number int)'
+while :; do
+  psql -qX -c 'TRUNCATE filler; INSERT INTO filler SELECT generate_series(1, 500000)'
+  psql -qX -c CHECKPOINT >/dev/null 2>&1 &
+  for try in $(seq 20); do
+    kill -STOP $pid
+    case $(ask wait_event) in CheckpointerMain | CheckpointWriteDelay) kill -CONT $pid ;; *) echo $pid; exit ;; esac
+  done
+done"#;
+/// Takes all connections, until `psql` is killed.
+const TAKE_CONNECTIONS: &str = "for one in $(seq 150); do sleep 200 | psql -X >/dev/null 2>&1 & done >/dev/null 2>&1";
+
+/// Deletes the primary's pod. The workload must stay at its site.
+pub(super) async fn lose_pod(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let database = trial.database(roles.active)?;
+    let (pod, begin) = (database.primary_pod().await?, trial.client.now());
+
+    database.delete_pods(std::slice::from_ref(&pod)).await?;
+    trial.answers(roles.active).await?;
+    sleep(AFTERMATH).await;
+
+    ensure!(database.primary_pod().await? != pod, "CloudNativePG did not promote another instance");
+    Ok(Outcome { gap: trial.gap_since(begin), reported: trial.reported()?, ..Outcome::default() })
+}
+
+/// Stops the only other instance at the active site. Commits must continue.
+pub(super) async fn lose_replica(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let (database, begin) = (trial.database(roles.active)?, trial.client.now());
+
+    database.stop_instances(&database.replicas().await?).await?;
+    let answered = trial.answers(roles.active).await;
+    let gap = trial.gap_since(begin);
+    database.start_instances().await?;
+
+    answered.map(|_| Outcome { gap, ..Outcome::default() })
+}
+
+/// Loses the two instances of the active site that have every row. The third one is behind, and must not become the primary.
+pub(super) async fn only_late_instance_left(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let database = trial.database(roles.active)?;
+    let mut current = database.replicas().await?;
+    let late = current.split_off(1);
+    current.push(database.primary_pod().await?);
+
+    database.stop_instances(&late).await?;
+    trial.answers(roles.active).await?;
+    sleep(AFTERMATH).await;
+
+    database.cordon(true).await?;
+    database.delete_pods(&current).await?;
+    database.start_instances().await?;
+    sleep(OUTAGE).await;
+
+    let reported = trial.reported()?;
+    database.cordon(false).await?;
+    Ok(Outcome { reported, ..Outcome::default() })
+}
+
+/// Loses the active site, and the only instance of the standby that has every row.
+pub(super) async fn only_late_standby_left(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let standby = trial.database(roles.standby)?;
+    let receiver = standby.primary_pod().await?;
+
+    standby.stop_instances(&standby.replicas().await?).await?;
+    sleep(AFTERMATH).await;
+    trial.reaches(ReplicaState::Current).await?;
+
+    standby.cordon(true).await?;
+    Loss::AgentKilledThenCut.strike(&mut trial.federation, roles.active).await?;
+    standby.delete_pods(&[receiver]).await?;
+    standby.start_instances().await?;
+    sleep(OUTAGE).await;
+
+    let reported = trial.reported()?;
+    standby.cordon(false).await?;
+    trial.answers(roles.standby).await?;
+    Loss::AgentKilledThenCut.mend(&mut trial.federation, roles.active).await?;
+    Ok(Outcome { reported, ..Outcome::default() })
+}
+
+/// Lets the standby return while the checkpointer cannot read the new configuration. If the standby counts as current
+/// nevertheless, the active site is lost, and the checker finds the rows that it still acknowledges.
+pub(super) async fn busy_checkpointer(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let (primary, standby) = (trial.database(roles.active)?, trial.database(roles.standby)?);
+    standby.0.cut_off_pods()?;
+    continues_alone(trial, roles).await?;
+
+    let checkpointer = primary.shell(STOP_CHECKPOINTER).await?;
+    standby.0.reconnect_pods()?;
+    until("the standby joining", async || {
+        let replication = trial.replication()?;
+        ensure!(replication.state.is_synchronous(), "{replication:?}");
+        Ok(())
+    })
+    .await?;
+    sleep(JOINING).await;
+
+    let is_current = trial.replication()?.state == ReplicaState::Current;
+    if is_current {
+        Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;
+        trial.answers(roles.standby).await?;
+    }
+
+    primary.shell(&format!("kill -CONT {checkpointer}")).await?;
+    if is_current {
+        Loss::LinkCut.mend(&mut trial.federation, roles.active).await?;
+    }
+    Ok(Outcome::default())
+}
+
+/// Breaks the replication while the primary has no connection left for a sample. Commits must continue.
+pub(super) async fn connections_full(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let (primary, standby) = (trial.database(roles.active)?, trial.database(roles.standby)?);
+    primary.shell(TAKE_CONNECTIONS).await?;
+    until("all connections being taken", async || {
+        ensure!(primary.sql(&["SELECT 1"]).await.is_err(), "the superuser can still connect");
+        Ok(())
+    })
+    .await?;
+
+    standby.0.cut_off_pods()?;
+    sleep(OUTAGE).await;
+    let state = trial.replication()?.state;
+
+    primary.shell("killall psql sleep").await?;
+    standby.0.reconnect_pods()?;
+    ensure!(!state.is_synchronous(), "commits still wait for the standby after {OUTAGE:?}");
+    Ok(Outcome::default())
+}
