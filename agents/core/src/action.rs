@@ -41,6 +41,8 @@ pub enum Why {
     HadNoLease,
     /// The database of a standby cannot follow the primary.
     CannotFollow,
+    /// While these instances of a database run, the operator does not create the pod of its primary.
+    BlocksPrimary,
     /// Nothing needs to change. The action only reports.
     Observed,
 }

@@ -60,8 +60,8 @@ pub const DATA: &str = "verbund.de/data";
 pub const ROLE: &str = "verbund.de/role";
 /// Annotation of a database's `Cluster`: the lineage of its rows, as in the workload's `Replication`.
 pub const LINEAGE: &str = "verbund.de/lineage";
-/// Annotation of a database's `Cluster`: its image as written in the manifest. The `Cluster` may refer to a copy of it.
-pub const WRITTEN_IMAGE: &str = "verbund.de/written-image";
+/// Annotation of a database's `Cluster`: the manifest from which it was made, as JSON.
+pub const MANIFEST: &str = "verbund.de/manifest";
 /// Annotation of everything that a database's `Cluster` owns: the epoch of the workload's last activation.
 pub const ACTIVATION: &str = "verbund.de/activation";
 /// Annotation of a database's Service while its role changes. Each new value makes the operator check the `Cluster`.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::sync::Arc;
 
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
@@ -110,6 +111,8 @@ pub struct Object {
     /// JSON pointers to fields that other programs write once the object exists, such as the number of replicas, which an
     /// autoscaler sets.
     pub yields: Vec<String>,
+    /// The object to apply instead if the cluster rejects this one.
+    pub fallback: Option<Arc<Self>>,
 }
 
 impl Object {
@@ -121,7 +124,7 @@ impl Object {
             body["metadata"]["annotations"] = Value::Object(Map::new());
         }
         body["metadata"]["annotations"][names::APPLIED] = Value::String(digest.clone());
-        Self { key, origin, expect: None, body, digest, yields: Vec::new() }
+        Self { key, origin, expect: None, body, digest, yields: Vec::new(), fallback: None }
     }
 
     /// Returns the body to apply over `live`. Fields in `yields` keep their live value while the agent still owns them, because

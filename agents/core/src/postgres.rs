@@ -22,6 +22,7 @@ use verbund_model::resource::{Data, DatabaseReport, ReplicaState, Replication, S
 
 pub(crate) use self::backups::is_schedule;
 pub use self::backups::{has_archive, is_schedule_of};
+pub use self::commits::is_replicated;
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
 pub use self::observer::Observer;
@@ -76,8 +77,6 @@ pub struct Database<'a> {
     here: &'a ClusterName,
     /// Its `Cluster`, as read from the API server.
     live: Option<Arc<Value>>,
-    /// True if the instance that is the primary within this site has no pod.
-    lacks_primary_pod: bool,
     seen: Seen,
 }
 
@@ -89,12 +88,7 @@ impl<'a> Database<'a> {
         let key = key(copy, &wanted.data);
         let live = observed.objects.iter().find(|(other, _)| other.identity() == key.identity());
         let live = live.map(|(_, object)| object.live.clone());
-
-        let primary = live.as_ref().and_then(|live| live["status"]["targetPrimary"].as_str());
-        let has_run = |name: &&str| live.as_ref().is_some_and(|live| live["status"]["currentPrimary"] == *name);
-        let has_pod = |name: &str| observed.pods.iter().any(|pod| pod.name == name && pod.confirmed);
-        let lacks_primary_pod = primary.filter(has_run).is_some_and(|name| !has_pod(name));
-        Some(Self { copy, wanted, here, live, lacks_primary_pod, seen })
+        Some(Self { copy, wanted, here, live, seen })
     }
 
     /// Returns true if this cluster does not have its `Cluster`.

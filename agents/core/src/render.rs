@@ -83,6 +83,16 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredOb
     Ok(objects)
 }
 
+/// Returns the `Cluster` of a copy's database, made from the last manifest that the cluster has accepted.
+pub(crate) fn accepted_database(copy: &DesiredCopy, context: &Context<'_>) -> Option<Arc<Object>> {
+    let database = context.database?;
+    let (key, body) = (postgres::key(copy, database.data()), database.accepted_manifest()?);
+
+    let manifest = Manifest { key, body, take_over: false, defined_by: None };
+    let desired = object(manifest, None, copy, context, &BTreeSet::new());
+    desired.lacks.is_none().then_some(desired.object)
+}
+
 /// Returns a Service that selects no pods, so that it has no traffic. Returns `None` for objects that have no traffic anyway.
 #[must_use]
 pub fn cut(desired: &DesiredObject) -> Option<Object> {

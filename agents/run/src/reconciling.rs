@@ -9,7 +9,7 @@ use futures::future::{AbortHandle, abortable};
 use futures::stream::FuturesUnordered;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
-use verbund_agent_core::postgres::Database;
+use verbund_agent_core::postgres::{self, Database};
 use verbund_agent_core::reconcile::has_stopped;
 use verbund_agent_core::{
     Act, Action, Cluster, Context, DesiredCopy, DesiredRole, Driver, Given, ImageNeeds, Images, Mirror, MirrorNeeds,
@@ -411,7 +411,14 @@ impl<D: Driver> Reconciler<D> {
             return Ok(Done::Changed);
         };
         let mut reason = error.to_string();
-        if self.driver.is_fixed(&error) {
+        if let Some(fallback) = &object.fallback
+            && let Err(error) = self.driver.apply(workload, fallback).await
+        {
+            tracing::debug!(%workload, object = %object.key, reason = tellable(&error.to_string(), target),
+                "the cluster also rejected the earlier version of an object");
+        }
+        // A database would lose its volumes, at both sites.
+        if self.driver.is_fixed(&error) && !postgres::is_replicated(&object.body) {
             if pods::may_be_made_anew(object) {
                 self.driver.make_way(workload, &object.key).await.map_err(|error| error.to_string())?;
                 return Ok(Done::Changed);

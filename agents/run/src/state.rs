@@ -303,7 +303,7 @@ impl Shared {
         // The position matters only before a promotion.
         let position = |sample: Sample| (!sample.writable && waits_for_operator(copy)).then_some(sample.position);
         let decisive = |seen: &Seen| {
-            let sample = seen.sample.map(|sample| (sample.writable, sample.has_local_replica, position(sample)));
+            let sample = seen.sample.map(|sample| (sample.writable, sample.local_replicas, position(sample)));
             (sample, seen.claims, seen.stuck_at())
         };
         let changed = decisive(&self.seen_database(copy)) != decisive(&seen);

@@ -317,7 +317,7 @@ macro_rules! kinds {
             DatabaseCheck: $crate::resource::DatabaseCheck {
                 "database-checks", "the check of the database of workload", 72;
                 database_checks, database_check: $crate::WorkloadName = |check| check.workload.clone();
-                status ["lineage", "standby", "lag", "stuck", "upgrading", "skipsStandby"] times []
+                status ["lineage", "standby", "lag", "stuck", "upgrading", "skipsStandby", "hasOwnWalSize"] times []
             }
         }
     };

@@ -1,23 +1,28 @@
 //! Decides which instances a commit waits for, and which ones CloudNativePG may promote (data.md 1, 2, 4 and 7).
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use super::Database;
 use super::fields::set;
 use super::objects::{SITE_PREFIX, site_name};
 use super::sample::{ROUND, STANDBY};
+use crate::observed::ObservedPod;
 
 /// A `failoverDelay` that never ends, in seconds.
 const NEVER: i32 = i32::MAX;
-/// Annotation of a `Cluster`: the instances in which CloudNativePG stops PostgreSQL.
-const FENCED_INSTANCES: &str = "cnpg.io/fencedInstances";
+
+/// Returns true if an object is the `Cluster` of a workload's database.
+#[must_use]
+pub fn is_replicated(object: &Value) -> bool {
+    object["spec"]["replica"]["self"].as_str().is_some_and(|name| name.starts_with(SITE_PREFIX))
+}
 
 /// Returns true if a `Cluster` is the primary of a workload's database, and its commits do not wait for another site.
 pub(super) fn acknowledges_alone(cluster: &Value) -> bool {
     let replica = &cluster["spec"]["replica"];
-    let is_ours = replica["self"].as_str().is_some_and(|name| name.starts_with(SITE_PREFIX));
-
-    is_ours && replica["self"] == replica["primary"] && !waits_for_standby(cluster)
+    is_replicated(cluster) && replica["self"] == replica["primary"] && !waits_for_standby(cluster)
 }
 
 pub(super) fn waits_for_standby(cluster: &Value) -> bool {
@@ -52,7 +57,7 @@ impl Database<'_> {
             set(body, &["spec", "postgresql", "synchronous"], synchronous(standby, local));
         }
         if has_several && !local {
-            self.forbid_local_failover(body);
+            set(body, &["spec", "failoverDelay"], NEVER);
         }
     }
 
@@ -68,23 +73,25 @@ impl Database<'_> {
             return waits;
         }
 
-        let sample = self.seen.sample.filter(|sample| sample.writable);
-        ready.len() > 1 && sample.map_or(waits, |sample| sample.has_local_replica)
+        // CloudNativePG names any ready instance, also one that is far behind. So all of them must stream.
+        let (others, sample) = (ready.len() as u64 - 1, self.seen.sample.filter(|sample| sample.writable));
+        others > 0 && sample.map_or(waits, |sample| sample.local_replicas >= others)
     }
 
-    /// Makes CloudNativePG wait for the primary's instance, instead of promoting one that may lack rows.
-    fn forbid_local_failover(&self, body: &mut Value) {
-        set(body, &["spec", "failoverDelay"], NEVER);
-
-        // While the operator waits for that delay, it does not create the primary's pod again. It does so if it has no candidate.
-        let Some(status) = self.live.as_ref().map(|live| &live["status"]).filter(|_| self.lacks_primary_pod) else {
-            return;
+    /// Returns the other instances if the primary within this site has no pod, and none of them may replace it. While the
+    /// operator has such a candidate, it only waits for the end of `failoverDelay`.
+    pub(crate) fn blocking_instances(&self, pods: &[ObservedPod]) -> BTreeSet<String> {
+        let Some(live) = self.live.as_ref().filter(|live| live["spec"]["failoverDelay"] == NEVER) else {
+            return BTreeSet::new();
         };
-        let instances = status["instanceNames"].as_array().into_iter().flatten();
-        let others: Vec<&Value> = instances.filter(|name| **name != status["targetPrimary"]).collect();
-        if !others.is_empty() {
-            set(body, &["metadata", "annotations", FENCED_INSTANCES], json!(others).to_string());
+        let (status, primary) = (&live["status"], &live["status"]["currentPrimary"]);
+        let running = || pods.iter().filter(|pod| pod.confirmed && !pod.ended);
+        if !primary.is_string() || status["targetPrimary"] != *primary || running().any(|pod| *primary == *pod.name) {
+            return BTreeSet::new();
         }
+
+        let is_instance = |name: &str| status["instanceNames"].as_array().is_some_and(|all| all.contains(&name.into()));
+        running().filter(|pod| is_instance(&pod.name) && !pod.terminating).map(|pod| pod.name.clone()).collect()
     }
 }
 

@@ -5,10 +5,7 @@ use verbund_model::resource::ReplicaState;
 
 use super::Database;
 use super::commits::waits_for_standby;
-use super::fields::set;
-use super::sample::{ROUND, STANDBY};
 use crate::desired::DesiredCopy;
-use crate::names;
 
 /// The two fields of a `Cluster` that can name its image.
 const IMAGE_FIELDS: [&str; 2] = ["imageName", "imageCatalogRef"];
@@ -35,27 +32,22 @@ fn major(cluster: &Value) -> Option<u32> {
 }
 
 impl Database<'_> {
-    /// Puts the image of the existing `Cluster` into a completed body, unless it may change now. Returns true if it did.
-    pub(super) fn keep_image(&self, body: &mut Value) -> bool {
-        let written = body["spec"]["imageName"].clone();
-        let kept = self.live.as_deref().filter(|live| self.must_keep_image(live, body));
-
-        let origin = kept.map_or(&written, written_image);
-        if origin.is_string() {
-            set(body, &["metadata", "annotations", names::WRITTEN_IMAGE], origin.clone());
+    /// Puts the image of the existing `Cluster` into `body`, unless it may change now. Then `manifest` gets the name under which
+    /// its owner wrote that image, and the result is true.
+    pub(super) fn keep_image(&self, body: &mut Value, manifest: &mut Value) -> bool {
+        let Some(live) = self.live.as_deref() else { return false };
+        let accepted = self.accepted_manifest();
+        let written = accepted.as_ref().unwrap_or(live);
+        if !self.must_keep_image(live, written, body) {
+            return false;
         }
 
-        let (Some(live), Some(spec)) = (kept, body["spec"].as_object_mut()) else { return false };
-        for name in IMAGE_FIELDS {
-            match &live["spec"][name] {
-                Value::Null => spec.remove(name),
-                value => spec.insert(name.to_owned(), value.clone()),
-            };
-        }
+        copy_image(live, body);
+        copy_image(written, manifest);
         true
     }
 
-    fn must_keep_image(&self, live: &Value, body: &Value) -> bool {
+    fn must_keep_image(&self, live: &Value, written: &Value, body: &Value) -> bool {
         let has_run = live["status"]["currentPrimary"].as_str().is_some_and(|name| !name.is_empty());
         if !has_run {
             return false;
@@ -65,8 +57,8 @@ impl Database<'_> {
         }
 
         // A copy of the same image in the site's registry is not worth a restart.
-        let written = &body["spec"]["imageName"];
-        written.is_string() && (written == written_image(live) || refuses_both_at_once(live, body))
+        let wanted = &body["spec"]["imageName"];
+        wanted.is_string() && *wanted == written["spec"]["imageName"]
     }
 
     /// Only a primary without a standby is upgraded. `pg_upgrade` refuses a replica, so the standby is copied again afterwards.
@@ -76,19 +68,12 @@ impl Database<'_> {
     }
 }
 
-/// Returns the image in the manifest from which a `Cluster` was made.
-fn written_image(live: &Value) -> &Value {
-    match &live["metadata"]["annotations"][names::WRITTEN_IMAGE] {
-        Value::Null => &live["spec"]["imageName"],
-        written => written,
+fn copy_image(from: &Value, to: &mut Value) {
+    let Some(spec) = to["spec"].as_object_mut() else { return };
+    for name in IMAGE_FIELDS {
+        match &from["spec"][name] {
+            Value::Null => spec.remove(name),
+            value => spec.insert(name.to_owned(), value.clone()),
+        };
     }
-}
-
-/// Returns true if CloudNativePG would reject a new image, because parameters change in the same write.
-fn refuses_both_at_once(live: &Value, body: &Value) -> bool {
-    let (now, wanted) = (&live["spec"]["postgresql"]["parameters"], &body["spec"]["postgresql"]["parameters"]);
-    let names = wanted.as_object().into_iter().flat_map(|all| all.keys().map(String::as_str));
-
-    body["spec"]["primaryUpdateMethod"] == "switchover"
-        && names.chain([ROUND, STANDBY]).any(|name| now[name] != wanted[name])
 }

@@ -25,7 +25,10 @@ impl LagMeter {
         let previous = std::mem::replace(&mut self.previous, stream);
 
         if let Some(stream) = stream {
-            self.advance(stream);
+            // A keepalive names only the end of what was sent. So a time counts once a later message is reached, too.
+            if let Some(previous) = previous {
+                self.advance(Stream { sent: previous.sent, ..stream });
+            }
             if stream.received >= previous.unwrap_or(stream).primary_end {
                 self.behind_since = None;
                 return Some(Lag::Small);

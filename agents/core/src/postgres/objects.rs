@@ -80,6 +80,8 @@ impl Database<'_> {
     /// Adds the fields for replication between sites to the body of the `Cluster`. Returns true if its image is now that of the
     /// existing one, which must not be changed.
     pub(crate) fn complete(&self, body: &mut Value) -> bool {
+        let keeps_image = self.record_manifest(body);
+
         let (data, log) = (self.data(), self.replication());
         let authority = data.authority().map(|name| name.to_string());
         set(body, &["spec", "certificates", "serverCASecret"], authority.clone());
@@ -98,7 +100,23 @@ impl Database<'_> {
         self.add_bootstrap(body);
         self.add_own_archive(body);
         self.add_commit_rules(body);
-        self.keep_image(body)
+        keeps_image
+    }
+
+    /// Stores the manifest in an annotation of its own body. Returns true if the body has got the existing image.
+    fn record_manifest(&self, body: &mut Value) -> bool {
+        let mut manifest = body.clone();
+        let keeps_image = self.keep_image(body, &mut manifest);
+
+        set(body, &["metadata", "annotations", names::MANIFEST], manifest.to_string());
+        keeps_image
+    }
+
+    /// Returns the last manifest that the cluster has accepted.
+    pub(crate) fn accepted_manifest(&self) -> Option<Value> {
+        let text = self.live.as_ref()?["metadata"]["annotations"][names::MANIFEST].as_str()?;
+        let is_this = |body: &Value| self.data().is_cluster(body);
+        serde_json::from_str(text).ok().filter(is_this)
     }
 
     /// Adds the Service through which other sites reach the primary, unless the manifest defines it.

@@ -95,15 +95,16 @@ fn of_primary(
 ) -> [Option<Measurement>; 2] {
     let check = measuring.check.as_ref();
 
-    let skips_standby = wanted.synchronous && sample.skips_standby;
-    let differs = skips_standby != check.is_some_and(|check| check.skips_standby);
+    let (skips_standby, has_own_wal_size) = (wanted.synchronous && sample.skips_standby, sample.has_own_wal_size);
+    let logged = check.map(|check| (check.skips_standby, check.has_own_wal_size));
+    let differs = (skips_standby, has_own_wal_size) != logged.unwrap_or_default();
 
     // The standby's database is the only other copy until an upgrade has succeeded.
     let asked = check.and_then(|check| check.stuck).filter(|stuck| stuck.contained.is_none() && !seen.needs_upgrade);
     let compared = asked.zip(sample.end);
 
     [
-        differs.then_some(Measurement::Settings { skips_standby }),
+        differs.then_some(Measurement::Settings { skips_standby, has_own_wal_size }),
         compared.map(|(stuck, primary)| Measurement::Compared { round: log.round, standby: stuck.end, primary }),
     ]
 }

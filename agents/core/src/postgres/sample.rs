@@ -32,6 +32,7 @@ pub(super) const QUERY: &str = r#"verbund_replica:
     AND application_name ~ '-[0-9]+$' AND application_name !~ '^verbund-site-')::int AS local,
     (current_setting('fsync') = 'off' OR EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) AS setting
     WHERE setting ~* '^synchronous_commit=(?!(on|true|yes|1|remote_apply)$)'))::int AS skips,
+    coalesce(current_setting('wal_keep_size', true) <> '512MB', false)::int AS own_wal_size,
     current_setting('server_version_num')::int / 10000 AS major,
     (SELECT ('x' || left(max(name COLLATE "C"), 8))::bit(32)::int FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$') AS timeline,
     coalesce(pg_last_wal_receive_lsn() - '0/0'::pg_lsn, -1)::float8 AS received,
@@ -48,6 +49,7 @@ pub(super) const QUERY: &str = r#"verbund_replica:
   - reloads: {usage: GAUGE, description: 1 if the checkpointer is ready to read a new configuration}
   - local: {usage: GAUGE, description: Number of instances at this site that stream from this one}
   - skips: {usage: GAUGE, description: 1 if a setting lets commits return before they are on disk at the standby}
+  - own_wal_size: {usage: GAUGE, description: 1 if wal_keep_size is not the default of CloudNativePG}
   - major: {usage: GAUGE, description: Major version of PostgreSQL}
   - timeline: {usage: GAUGE, description: Newest timeline in the WAL}
   - received: {usage: GAUGE, description: Position that this replica has on disk or -1}
@@ -93,10 +95,12 @@ pub struct Sample {
     pub receiving: bool,
     /// True if the checkpointer waits where it reads a new configuration. Only then does it make commits wait.
     pub reloads: bool,
-    /// True if another instance at this site streams from this one.
-    pub has_local_replica: bool,
+    /// The number of other instances at this site that stream from this one.
+    pub local_replicas: u64,
     /// True if a setting lets commits return before the standby has them.
     pub skips_standby: bool,
+    /// True if `wal_keep_size` is not the operator's default.
+    pub has_own_wal_size: bool,
     pub end: Option<WalEnd>,
     /// `None` unless this is a replica that has received a message on its present connection.
     pub stream: Option<Stream>,
@@ -142,8 +146,9 @@ impl Sample {
             round: value("round")?,
             receiving: known("receiving")? > 0,
             reloads: is_set("reloads"),
-            has_local_replica: is_set("local"),
+            local_replicas: known("local").unwrap_or(0),
             skips_standby: is_set("skips"),
+            has_own_wal_size: is_set("own_wal_size"),
             end: end(),
             stream: stream(),
         })

@@ -37,12 +37,9 @@ impl Database<'_> {
         set(body, &["spec", "monitoring", "metricsQueriesTTL"], "100ms");
     }
 
-    /// Keeps WAL for an absent standby: a quarter of the volume, or half of a volume for WAL alone. An existing database with
-    /// the default keeps that, because its volume may be too full for more.
+    /// Keeps WAL for an absent standby: a quarter of the volume, or half of a volume for WAL alone.
     fn add_wal_for_standby(&self, body: &mut Value) {
-        let setting = |cluster: &Value| cluster["spec"]["postgresql"]["parameters"][WAL_KEEP_SIZE].clone();
-        let has_default = self.live.as_deref().is_some_and(|live| setting(live) == format!("{DEFAULT_WAL_MIB}MB"));
-        if has_default || !setting(body).is_null() {
+        if !wal_keep_size(body).is_null() || self.may_lack_room_for_wal() {
             return;
         }
 
@@ -52,6 +49,19 @@ impl Database<'_> {
             set(body, &["spec", "postgresql", "parameters", WAL_KEEP_SIZE], format!("{share}MB"));
         }
     }
+
+    /// Returns true for an existing database that keeps the default amount of WAL, and for its copies.
+    fn may_lack_room_for_wal(&self) -> bool {
+        let has_default = self.live.as_deref().map(|live| *wal_keep_size(live) == format!("{DEFAULT_WAL_MIB}MB"));
+        let check = self.wanted.measuring.as_ref().and_then(|measuring| measuring.check.as_ref());
+        let primary_has_more = !self.is_primary() && check.is_some_and(|check| check.has_own_wal_size);
+
+        has_default.unwrap_or_else(|| self.is_copy()) && !primary_has_more
+    }
+}
+
+fn wal_keep_size(cluster: &Value) -> &Value {
+    &cluster["spec"]["postgresql"]["parameters"][WAL_KEEP_SIZE]
 }
 
 fn mebibytes(storage: &Value) -> Option<u64> {

@@ -80,9 +80,9 @@ fn lag_is_small_while_the_standby_reaches_the_last_end() {
 
 #[test]
 fn lag_counts_from_the_last_message_that_the_standby_has_reached() {
-    assert_eq!(lags(&[Some((10, 10)), Some((20, 20)), None, None, None, None]).pop(), Some(Some(Lag::Since(2_000))));
+    assert_eq!(lags(&[Some((10, 10)), Some((20, 20)), None, None, None, None]).pop(), Some(Some(Lag::Since(0))));
 
-    let slow = [(1, 10), (2, 20), (3, 30), (4, 40), (10, 50)].map(Some);
+    let slow = [(1, 10), (2, 20), (3, 30), (4, 40), (20, 50)].map(Some);
     assert_eq!(lags(&slow), [None, None, None, Some(Lag::Unknown), Some(Lag::Since(0))]);
 }
 
@@ -101,6 +101,7 @@ fn observed(here: &str, state: ReplicaState, measuring: Option<Measuring>, seen:
 fn measuring(lag: Lag, stuck: Option<Stuck>) -> Measuring {
     let check = json!({
         "workload": "w", "lineage": 1, "standby": "b", "lag": lag, "stuck": stuck, "upgrading": false, "skipsStandby": false,
+        "hasOwnWalSize": false,
     });
     Measuring { check: Some(serde_json::from_value::<DatabaseCheck>(check).unwrap()), standby_has_lease: true }
 }

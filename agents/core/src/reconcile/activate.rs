@@ -16,7 +16,7 @@ use crate::mirror::Mirror;
 use crate::names;
 use crate::object::{Object, ObjectKey};
 use crate::observed::{NamespaceState, ObservedCopy, ObservedObject, ObservedPod, Since};
-use crate::postgres::{Database, Verdict};
+use crate::postgres::{self, Database, Verdict};
 use crate::readiness::{self, Readiness};
 use crate::render::{Context, DesiredObject, render};
 use crate::role::Role;
@@ -87,7 +87,11 @@ impl Work<'_> {
             return self.look(copy, observed, context);
         }
         let mut progress = Progress::default();
-        match render(copy, context) {
+        let rendered = render(copy, context);
+        if rendered.is_err() {
+            self.keep_replicating(copy, observed, context);
+        }
+        match rendered {
             Err(passing @ (Unfit::UnknownKinds(_) | Unfit::Closed { .. })) => progress.wait(passing.to_string()),
             Err(unfit) => progress.fail(unfit.to_string()),
             Ok(desired) => {
@@ -139,6 +143,11 @@ impl Work<'_> {
                 let open = if awaited.is_some() { open.min(Admitted::Replicas) } else { open };
                 if facts.is_some() || !copy.is_exclusive() {
                     self.apply(copy, &desired, open, observed, &mut progress);
+                    if desired.iter().any(|one| one.lacks.is_some() && postgres::is_replicated(&one.object.body)) {
+                        self.keep_replicating(copy, observed, context);
+                    }
+                    self.add_fallback(copy, observed, context);
+                    self.make_way_for_primary(copy, observed, context);
                 }
                 if copy.role == DesiredRole::Active {
                     self.restart_waiting_pods(copy, observed);

@@ -1,4 +1,6 @@
-//! The steps for a database that differ from those for other objects: its handover, and its deletion at a standby.
+//! The steps for a database that differ from those for other objects.
+
+use std::sync::Arc;
 
 use verbund_model::resource::{CopyPhase, DatabaseReport};
 
@@ -8,11 +10,41 @@ use super::own_objects::OwnObjects;
 use crate::action::{Act, Why};
 use crate::desired::DesiredCopy;
 use crate::facts::Facts;
+use crate::object::Object;
 use crate::observed::ObservedCopy;
 use crate::postgres::{self, Database, Task};
-use crate::render::{Context, render};
+use crate::render::{Context, accepted_database, render};
 
 impl Work<'_> {
+    /// Writes the log's decisions into the existing `Cluster`, while its present manifest cannot be applied.
+    pub(super) fn keep_replicating(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) {
+        if let Some(object) = pending_decisions(copy, observed, context) {
+            self.push(Act::Apply { object }, Why::Changed);
+        }
+    }
+
+    /// Does the same if the cluster rejects a planned write of the `Cluster`. So its owner's mistake blocks no failover.
+    pub(super) fn add_fallback(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) {
+        let Some(fallback) = pending_decisions(copy, observed, context) else { return };
+
+        for action in &mut self.actions {
+            if let Act::Apply { object } = &mut action.act
+                && object.key.identity() == fallback.key.identity()
+                && object.digest != fallback.digest
+            {
+                Arc::make_mut(object).fallback = Some(fallback.clone());
+            }
+        }
+    }
+
+    /// Stops the instances that keep the operator from creating the primary's pod again.
+    pub(super) fn make_way_for_primary(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) {
+        let pods = context.database.map(|database| database.blocking_instances(&observed.pods)).unwrap_or_default();
+        if !pods.is_empty() {
+            self.push(Act::RestartPods { pods, grace: copy.stop_budget }, Why::BlocksPrimary);
+        }
+    }
+
     /// Stops or deletes the database of a standby if it cannot follow the primary. Returns false if it can.
     pub(super) fn retire_database(
         &mut self,
@@ -63,11 +95,22 @@ impl Work<'_> {
                         self.push(Act::Apply { object: one.object }, why);
                     }
                 }
+                self.add_fallback(copy, observed, context);
                 "waiting until CloudNativePG has stopped the primary".to_owned()
             }
-            Err(unfit) => format!("cannot stop the primary: {unfit}").chars().take(500).collect(),
+            Err(unfit) => {
+                self.keep_replicating(copy, observed, context);
+                format!("cannot stop the primary: {unfit}").chars().take(500).collect()
+            }
         };
         self.report(copy.epoch, CopyPhase::Starting { reason });
         false
     }
+}
+
+/// Returns the `Cluster` from its last accepted manifest, if the log has decided something that the existing one lacks.
+fn pending_decisions(copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) -> Option<Arc<Object>> {
+    let object = accepted_database(copy, context)?;
+    let there = OwnObjects::of(copy.workload.as_str(), observed).get(&object.key);
+    (differs(&object, there) == Some(Why::Changed)).then_some(object)
 }

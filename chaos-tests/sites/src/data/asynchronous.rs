@@ -32,15 +32,15 @@ pub(super) async fn accepted_loss(trial: &mut Trial, roles: Roles) -> Result<Out
 
 /// Cuts the active site off. The workload must fail over without a person, and the incident must state the window.
 pub(super) async fn within_rpo(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
-    let begin = trial.client.now();
+    let windows = |incidents: &str| incidents.matches("may be missing").count();
+    let (begin, before) = (trial.client.now(), trial.run(&["get", "incidents"])?);
     Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;
     trial.answers(roles.standby).await?;
 
-    let (gap, reported) = (trial.gap_since(begin), trial.reported()?);
-    let incidents = trial.run(&["get", "incidents", "--open", "-o", "json"])?;
+    let (gap, reported) = (trial.gap_since(begin), trial.run(&["get", "incidents"])?);
 
     let lost = give_up_old_site(trial, roles, begin).await?;
-    ensure!(incidents.contains("\"since\""), "no incident states the window: {incidents}");
+    ensure!(windows(&reported) > windows(&before), "no incident states the window:\n{reported}");
     Ok(Outcome { gap, lost, reported, ..Outcome::default() })
 }
 
@@ -50,7 +50,7 @@ pub(super) async fn beyond_rpo(trial: &mut Trial, roles: Roles) -> Result<Outcom
     standby.0.cut_off_pods()?;
     sleep(Duration::from_secs(RPO.into())).await;
 
-    let described = trial.say(&["describe", "standby", NAME])?.out;
+    let described = trial.described()?;
     ensure!(described.contains("behind"), "the lag is not shown:\n{described}");
 
     Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;

@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use serde_json::{Value, json};
 use tokio::time::sleep;
-use verbund_testbed::{DatabasePrograms, Process, Space, run};
+use verbund_testbed::{DatabasePrograms, Process, Space};
 
 use super::case::Outcome;
 use super::database::Database;
@@ -52,7 +52,7 @@ impl Garage {
 
         let process = space.spawn("garage", &garage("server"))?;
         until("Garage", async || space.run(&garage("status"))).await?;
-        let node = run(&mut garage("node id --quiet"))?;
+        let node = space.run(&garage("node id --quiet"))?;
         for line in [
             &format!("layout assign --zone one --capacity 10G {}", &node[..16]),
             "layout apply --version 1",

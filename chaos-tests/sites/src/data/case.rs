@@ -38,6 +38,8 @@ pub enum Case {
     UnsafeSettings,
     /// SQL turns `synchronous_commit` off for a role. `status` warns.
     UnsafeRole,
+    /// CloudNativePG rejects a change of the manifest. Then the replication breaks, and later the active site is lost.
+    RejectedManifest,
     /// Strangers reach only PostgreSQL, and only with TLS.
     Closed,
     /// The standby returns while the primary's checkpointer is busy.
@@ -56,6 +58,8 @@ pub enum Case {
     PodLost,
     /// With three instances, the two that have every row are lost.
     LateInstance,
+    /// The same, but an administrator promotes the third instance. The standby has the last copy of some rows.
+    StandbyAhead,
     /// With three instances, the active site and the standby's receiving instance are lost.
     LateStandby,
     /// A backup from before a failover and WAL from after it are restored to a chosen second.
@@ -119,7 +123,7 @@ impl Case {
     fn document(self, trial: &Trial) -> Value {
         let mut document = trial.document(match self {
             Self::ReplicaLost | Self::PodLost => 2,
-            Self::LateInstance | Self::LateStandby => 3,
+            Self::LateInstance | Self::StandbyAhead | Self::LateStandby => 3,
             _ => 1,
         });
 
@@ -152,6 +156,7 @@ impl Case {
             Self::BothLost => faults::lose_both(trial, roles).await,
             Self::WalGone => faults::remove_wal(trial, roles).await,
             Self::UnsafeRole => refusals::unsafe_role(trial, roles).await,
+            Self::RejectedManifest => refusals::rejected_manifest(trial, roles).await,
             Self::Closed => closed::closed_by_default(trial, roles).await,
             Self::BusyCheckpointer => instances::busy_checkpointer(trial, roles).await,
             Self::ConnectionsFull => instances::connections_full(trial, roles).await,
@@ -161,6 +166,7 @@ impl Case {
             Self::ReplicaLost => instances::lose_replica(trial, roles).await,
             Self::PodLost => instances::lose_pod(trial, roles).await,
             Self::LateInstance => instances::only_late_instance_left(trial, roles).await,
+            Self::StandbyAhead => instances::standby_ahead(trial, roles).await,
             Self::LateStandby => instances::only_late_standby_left(trial, roles).await,
             Self::Backup => backups::restore_across_failover(trial, roles).await,
             Self::Cost => cost::measure(trial, roles).await,

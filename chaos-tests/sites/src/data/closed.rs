@@ -12,7 +12,7 @@ use crate::operator::until;
 /// A port of the stranger that no policy opens.
 const OTHER_PORT: u16 = 7000;
 
-/// A pod in another namespace, with the label of the operator.
+/// A pod in another namespace.
 struct Stranger {
     database: Database,
     address: String,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context as _, Result};
-use serde_json::Value;
+use serde_json::{Value, json};
 use verbund_testbed::Site;
 
 use crate::operator::until;
@@ -59,6 +59,12 @@ impl Database {
     /// Reverts [`Self::stop_instances`].
     pub(super) async fn start_instances(&self) -> Result<()> {
         self.kubectl(&["annotate", CLUSTER, &format!("{FENCED}-")]).await.map(drop)
+    }
+
+    /// Makes an instance the primary within this site, as `kubectl cnpg promote` does.
+    pub(super) async fn promote(&self, name: &str) -> Result<()> {
+        let patch = json!({ "status": { "targetPrimary": name, "phase": "Switchover in progress" } }).to_string();
+        self.kubectl(&["patch", CLUSTER, "--subresource=status", "--type=merge", "--patch", &patch]).await.map(drop)
     }
 
     /// While the node is cordoned, deleted pods do not return, as if their machines were lost.

@@ -125,8 +125,7 @@ pub(super) async fn standby_behind(trial: &mut Trial, roles: Roles) -> Result<Ou
     sleep(NO_FAILOVER).await;
     let kept = old.claims().await?;
     ensure!(kept == claims, "LOST: the old site had the claims {claims:?}, and has {kept:?}");
-    let described = trial.say(&["describe", "standby", NAME])?;
-    let returned = format!("{}$ verbund describe standby\n{}", trial.reported()?, described.out);
+    let returned = format!("{}$ verbund describe standby\n{}", trial.reported()?, trial.described()?);
     ensure!(returned.contains("delete data"), "no report says how to free the old site:\n{returned}");
     reported += &format!("After the return of the old site:\n{returned}");
 

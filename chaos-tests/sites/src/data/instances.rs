@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
 use tokio::time::sleep;
 use verbund_model::resource::ReplicaState;
 
 use super::case::Outcome;
 use super::faults::{AFTERMATH, continues_alone};
+use super::history;
 use super::trial::{Roles, Trial};
+use super::workload::NAME;
 use crate::failover::Loss;
 use crate::operator::until;
 
@@ -59,6 +61,40 @@ pub(super) async fn lose_replica(trial: &mut Trial, roles: Roles) -> Result<Outc
 
 /// Loses the two instances of the active site that have every row. The third one is behind, and must not become the primary.
 pub(super) async fn only_late_instance_left(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    lose_current_instances(trial, roles).await?;
+    sleep(OUTAGE).await;
+
+    let reported = trial.reported()?;
+    trial.database(roles.active)?.cordon(false).await?;
+    Ok(Outcome { reported, ..Outcome::default() })
+}
+
+/// Like [`only_late_instance_left`], but the cluster's administrator promotes the late instance. Now only the standby has every
+/// row, so it must be kept until its owner releases it.
+pub(super) async fn standby_ahead(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let (database, standby) = (trial.database(roles.active)?, trial.database(roles.standby)?);
+    let claims = standby.claims().await?;
+
+    database.promote(&lose_current_instances(trial, roles).await?).await?;
+    trial.answers(roles.active).await?;
+    database.cordon(false).await?;
+    sleep(OUTAGE).await;
+
+    let lost = trial.missing(roles.active).await?;
+    ensure!(!lost.is_empty(), "no row is missing, so the instance was not late");
+    let is_kept = standby.claims().await? == claims && history::missing(&lost, &standby.rows().await?).is_empty();
+    ensure!(is_kept, "LOST: the standby had the last copy of {} rows, and was deleted", lost.len());
+
+    let reported = format!("{}$ verbund describe standby\n{}", trial.reported()?, trial.described()?);
+    ensure!(reported.contains("delete data"), "no report says how to free the standby:\n{reported}");
+
+    trial.give_up(&lost);
+    trial.run(&["delete", "data", NAME, "--cluster", &trial.federation.cluster_name(roles.standby)?, "--yes"])?;
+    Ok(Outcome { lost: lost.len(), reported, ..Outcome::default() })
+}
+
+/// Lets one of three instances fall behind, and then takes the machines of the others away. Returns the name of the late one.
+async fn lose_current_instances(trial: &Trial, roles: Roles) -> Result<String> {
     let database = trial.database(roles.active)?;
     let mut current = database.replicas().await?;
     let late = current.split_off(1);
@@ -71,11 +107,7 @@ pub(super) async fn only_late_instance_left(trial: &mut Trial, roles: Roles) -> 
     database.cordon(true).await?;
     database.delete_pods(&current).await?;
     database.start_instances().await?;
-    sleep(OUTAGE).await;
-
-    let reported = trial.reported()?;
-    database.cordon(false).await?;
-    Ok(Outcome { reported, ..Outcome::default() })
+    late.into_iter().next().context("the database has no third instance")
 }
 
 /// Loses the active site, and the only instance of the standby that has every row.

@@ -3,10 +3,13 @@
 use anyhow::{Result, ensure};
 use futures::future::try_join_all;
 use serde_json::{Value, json};
-use verbund_model::resource::Data;
+use verbund_model::resource::{Data, ReplicaState};
 
 use super::case::Outcome;
+use super::faults::continues_alone;
 use super::trial::{Roles, Trial};
+use super::workload::NAME;
+use crate::failover::Loss;
 use crate::operator::until;
 
 pub(super) async fn no_operator(trial: &Trial) -> Result<Outcome> {
@@ -55,6 +58,38 @@ pub(super) async fn unsafe_role(trial: &Trial, roles: Roles) -> Result<Outcome> 
 
     database.sql(&["DROP ROLE hasty"]).await?;
     Ok(Outcome { reported: warned?, ..Outcome::default() })
+}
+
+/// Applies changes that CloudNativePG rejects. Commits must continue without the standby, and the workload must fail over.
+pub(super) async fn rejected_manifest(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let (mut document, standby) = (trial.document(1), trial.database(roles.standby)?);
+    let cluster = &mut document["spec"]["manifests"][0];
+    cluster["metadata"]["annotations"]["verbund.de/replace"] = "true".into();
+    (cluster["spec"]["storage"]["size"], cluster["spec"]["postgresUID"]) = ("500Mi".into(), 1234.into());
+    trial.try_apply(&document)?;
+
+    let reported = until("the report of the refusal", async || {
+        let reported = trial.reported()? + &trial.say(&["describe", "workload", NAME])?.out;
+        ensure!(reported.contains("can't shrink"), "{reported}");
+        Ok(reported)
+    });
+    let survived = async {
+        let reported = reported.await?;
+        standby.0.cut_off_pods()?;
+        continues_alone(trial, roles).await?;
+        standby.0.reconnect_pods()?;
+        trial.reaches(ReplicaState::Current).await?;
+        anyhow::Ok(reported)
+    };
+    let reported = survived.await;
+
+    Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;
+    let answered = trial.answers(roles.standby).await;
+    Loss::LinkCut.mend(&mut trial.federation, roles.active).await?;
+
+    trial.apply(&trial.document(1))?;
+    answered?;
+    Ok(Outcome { reported: reported?, ..Outcome::default() })
 }
 
 /// Returns the refusal. Fails if `apply` accepts the document, or if the refusal does not contain `word`.

@@ -236,6 +236,11 @@ impl Trial {
         Ok(said.out)
     }
 
+    /// Returns the output of `verbund describe standby`.
+    pub(super) fn described(&self) -> Result<String> {
+        Ok(self.say(&["describe", "standby", NAME])?.out)
+    }
+
     /// Returns the output of `verbund status` and the open incidents, each under its command.
     pub(super) fn reported(&self) -> Result<String> {
         let incidents = self.run(&["get", "incidents", "--open"])?;

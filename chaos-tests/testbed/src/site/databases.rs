@@ -63,7 +63,7 @@ impl Site {
     pub async fn enforce_policies(&self, programs: &DatabasePrograms) -> Result<()> {
         let root = programs.0.join("firewall");
         let mut files = vec![ImageFile::copy(&programs.0.join("bin/kube-router"), "/usr/bin/kube-router", 0o755)];
-        files.extend(ImageFile::unpacked_program(&root, &root.join("sbin/ipset"), "/usr/bin/ipset")?);
+        files.extend(ImageFile::unpacked_program(&root, &root.join("usr/sbin/ipset"), "/usr/bin/ipset")?);
         files.extend(ImageFile::unpacked_program(&root, &root.join("usr/sbin/xtables-nft-multi"), "/usr/bin/xtables")?);
         for name in ["iptables", "iptables-save", "iptables-restore"] {
             files.push(ImageFile::link("xtables", &format!("/usr/bin/{name}")));

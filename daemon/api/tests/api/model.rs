@@ -359,7 +359,7 @@ fn database_reports() -> Vec<DatabaseReport> {
         DatabaseReport::Measured(Measurement::Stuck { round: 1, end: WAL_END }),
         DatabaseReport::Measured(Measurement::Compared { round: 1, standby: WAL_END, primary: WAL_END }),
         DatabaseReport::Measured(Measurement::Upgrading { round: 1 }),
-        DatabaseReport::Measured(Measurement::Settings { skips_standby: true }),
+        DatabaseReport::Measured(Measurement::Settings { skips_standby: true, has_own_wal_size: false }),
     ]
 }
 
@@ -368,6 +368,7 @@ const WAL_END: WalEnd = WalEnd { major: 17, timeline: 1, position: 1 };
 fn database_check() -> DatabaseCheck {
     read(json!({
         "workload": "w", "lineage": 1, "standby": "d", "lag": {"since": 1}, "upgrading": false, "skipsStandby": false,
+        "hasOwnWalSize": false,
         "stuck": {"end": WAL_END, "contained": true, "proofs": 1},
     }))
 }

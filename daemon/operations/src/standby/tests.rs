@@ -100,7 +100,8 @@ fn status_warns_about_a_lag_above_the_rpo_and_about_commits_that_do_not_wait() {
         let mut scene = Scene::new(&[]);
         scene.details.workload.spec.rpo = 30;
         scene.replicate(replication("streaming", Some(1)));
-        let check = json!({ "workload": "fach", "lineage": 1, "lag": lag, "upgrading": false, "skipsStandby": skips });
+        let check = json!({ "workload": "fach", "lineage": 1, "lag": lag, "upgrading": false, "skipsStandby": skips,
+        "hasOwnWalSize": false });
         scene.facts.checks.insert("fach".parse().unwrap(), Rc::new(serde_json::from_value(check).unwrap()));
         scene.warns()
     };

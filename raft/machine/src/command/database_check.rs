@@ -47,7 +47,9 @@ impl CommandContext<'_> {
                     check.upgrading = true;
                 }
             }
-            Measurement::Settings { skips_standby } if is_primary => check.skips_standby = skips_standby,
+            Measurement::Settings { skips_standby, has_own_wal_size } if is_primary => {
+                (check.skips_standby, check.has_own_wal_size) = (skips_standby, has_own_wal_size);
+            }
             _ => {}
         }
 
@@ -100,12 +102,17 @@ fn empty(replication: &Replication) -> DatabaseCheck {
         stuck: None,
         upgrading: false,
         skips_standby: false,
+        has_own_wal_size: false,
     }
 }
 
 fn still_valid(check: &DatabaseCheck, replication: &Replication) -> DatabaseCheck {
     if check.lineage != replication.lineage || check.standby != replication.standby {
-        DatabaseCheck { skips_standby: check.skips_standby, ..empty(replication) }
+        DatabaseCheck {
+            skips_standby: check.skips_standby,
+            has_own_wal_size: check.has_own_wal_size,
+            ..empty(replication)
+        }
     } else if replication.follower().is_some() {
         DatabaseCheck { stuck: None, upgrading: false, ..check.clone() }
     } else {

@@ -100,7 +100,7 @@ fn proofs_count_until_the_standby_receives_rows() {
 fn old_primary_is_kept_if_some_commits_did_not_wait() {
     for skips_standby in [false, true] {
         let mut scene = Scene::current();
-        scene.primary_measures(Measurement::Settings { skips_standby });
+        scene.primary_measures(Measurement::Settings { skips_standby, has_own_wal_size: false });
         scene.lose(&scene.primary.clone());
 
         assert_eq!((scene.active(), scene.kept(&scene.primary)), (Some(scene.standby.clone()), skips_standby));
@@ -187,7 +187,7 @@ fn unsafe_parameters_are_refused_from_format_7_on() {
 fn format_6_knows_neither_measurements_nor_within_rpo() {
     let mut scene = Scene::at_format(6, with_data());
     scene.observe(&[Streaming, Joining, Current]);
-    let report = DatabaseReport::Measured(Measurement::Settings { skips_standby: true });
+    let report = DatabaseReport::Measured(Measurement::Settings { skips_standby: true, has_own_wal_size: false });
     let report = Command::ReportDatabase { cluster: name(&scene.primary), workload: name("w"), report };
 
     for command in [report, apply("w", within_rpo())] {

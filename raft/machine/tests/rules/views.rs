@@ -78,7 +78,7 @@ fn of_everything() -> Country {
     country.f.switch_all_on();
     crate::names::name_one(&mut country);
     let primary = crate::databases::start(&mut country, "d", crate::databases::with_data());
-    let report = DatabaseReport::Measured(Measurement::Settings { skips_standby: true });
+    let report = DatabaseReport::Measured(Measurement::Settings { skips_standby: true, has_own_wal_size: false });
     country.f.act(
         &country.agent(&primary),
         Command::ReportDatabase { cluster: name(&primary), workload: name("d"), report },

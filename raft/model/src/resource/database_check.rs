@@ -77,6 +77,8 @@ pub struct DatabaseCheck {
     pub upgrading: bool,
     /// Whether a setting lets commits return before the standby has them.
     pub skips_standby: bool,
+    /// Whether the primary keeps another amount of WAL than the default of `CloudNativePG`.
+    pub has_own_wal_size: bool,
 }
 
 /// A measurement that an agent reports.
@@ -116,5 +118,7 @@ pub enum Measurement {
     Settings {
         /// Whether one of them lets commits return before the standby has them.
         skips_standby: bool,
+        /// Whether it keeps another amount of WAL than the default of `CloudNativePG`.
+        has_own_wal_size: bool,
     },
 }

@@ -9,6 +9,7 @@ use verbund_model::resource::{
 
 use super::*;
 use crate::desired::{DesiredDatabase, Measuring};
+use crate::observed::ObservedPod;
 use crate::postgres::{Database, Sample, Seen};
 
 const KINDS: [&str; 3] =
@@ -21,8 +22,9 @@ const WRITABLE: Sample = Sample {
     round: None,
     receiving: false,
     reloads: true,
-    has_local_replica: false,
+    local_replicas: 0,
     skips_standby: false,
+    has_own_wal_size: false,
     end: Some(END),
     stream: None,
 };
@@ -134,6 +136,7 @@ impl Site {
     fn compare(&mut self, stuck: Stuck) -> Vec<Action> {
         let check = json!({
             "workload": "wohngeld", "lineage": 10, "standby": "alpha", "stuck": stuck, "upgrading": false, "skipsStandby": false,
+        "hasOwnWalSize": false,
         });
         let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
         self.copy.database.as_mut().unwrap().measuring = Some(measuring);
@@ -410,7 +413,7 @@ fn lost_lease_stops_a_primary_if_a_third_database_could_be_promoted() {
 fn with_ready(site: &mut Site, ready: &[&str]) -> Value {
     site.write(json!({ "instances": 2 }));
     site.seen.sample =
-        Some(Sample { has_local_replica: ready.len() > 1, ..WRITABLE }).filter(|_| ready.contains(&"db-0"));
+        Some(Sample { local_replicas: u64::from(ready.len() > 1), ..WRITABLE }).filter(|_| ready.contains(&"db-0"));
     site.live().unwrap()["status"] = json!({
         "currentPrimary": "db-0", "targetPrimary": "db-0", "instanceNames": ["db-0", "db-1"],
         "instancesStatus": { "healthy": ready },
@@ -433,6 +436,74 @@ fn commits_wait_for_a_second_instance_only_while_it_is_ready() {
     assert!(synchronous["number"] == 1 && synchronous["standbyNamesPre"] == json!(["verbund-site-beta"]));
     assert_eq!(alone["failoverDelay"], i32::MAX);
     assert_eq!(with_ready(&mut site, &["db-1"]), alone, "the instance that was down must not be promoted");
+}
+
+#[test]
+fn commits_do_not_wait_for_an_instance_that_is_ready_but_behind() {
+    let mut site = Site::primary();
+    let spec = with_ready(&mut site, &["db-0", "db-1", "db-2"]);
+
+    assert!(spec["postgresql"]["synchronous"]["number"] == 1 && spec["failoverDelay"] == i32::MAX);
+}
+
+#[test]
+fn other_instances_stop_while_the_primary_has_no_pod_and_none_may_replace_it() {
+    for (ready, stops) in [(&["db-0"][..], true), (&["db-0", "db-1"], false)] {
+        let mut site = Site::primary();
+        with_ready(&mut site, ready);
+        site.toy.pods.insert("db-1".into(), ObservedPod { name: "db-1".into(), ..site.toy.pods["db-0"].clone() });
+        site.run();
+        assert!(site.pods().contains(&"db-1"));
+
+        site.toy.pods.get_mut("db-0").unwrap().ended = true;
+        site.run();
+        assert_eq!(site.pods().contains(&"db-1"), !stops);
+    }
+}
+
+#[test]
+fn rejected_manifest_falls_back_to_the_last_one_with_the_logs_decisions() {
+    let mut site = Site::primary();
+    site.write(json!({ "instances": 1 }));
+    let before = site.toy.objects.clone();
+    site.write(json!({ "instances": 0 }));
+    site.toy.objects = before;
+
+    let actions =
+        site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
+    let fallbacks = actions.iter().filter_map(|action| match &action.act {
+        Act::Apply { object } => Some(&object.fallback.as_ref()?.body["spec"]),
+        _ => None,
+    });
+
+    let [fallback] = fallbacks.collect::<Vec<_>>()[..] else { panic!("{actions:?}") };
+    assert!(fallback["instances"] == 1 && fallback["postgresql"]["synchronous"].is_null());
+}
+
+#[test]
+fn unknown_kind_in_the_manifests_does_not_make_commits_wait() {
+    let mut site = Site::primary();
+    let unknown = json!({ "apiVersion": "example.org/v1", "kind": "Unknown", "metadata": { "name": "one" } });
+    site.copy.manifests =
+        site.copy.manifests.iter().cloned().chain(verbund_model::Document::from_value(&unknown)).collect();
+
+    site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
+    assert!(site.spec()["postgresql"]["synchronous"].is_null());
+}
+
+#[test]
+fn copy_keeps_more_wal_only_if_the_primary_does() {
+    let mut site = Site::standby();
+    site.live().unwrap()["spec"]["postgresql"]["parameters"]["wal_keep_size"] = "512MB".into();
+    site.write(json!({ "storage": { "size": "40Gi" } }));
+    assert!(site.spec()["postgresql"]["parameters"]["wal_keep_size"].is_null());
+
+    let check = json!({ "workload": "wohngeld", "lineage": 10, "upgrading": false, "skipsStandby": false, "hasOwnWalSize": true });
+    let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
+    site.copy.database.as_mut().unwrap().measuring = Some(measuring);
+    site.live().unwrap()["spec"]["postgresql"]["parameters"]["wal_keep_size"] = "512MB".into();
+    site.run();
+    assert_eq!(site.spec()["postgresql"]["parameters"]["wal_keep_size"], "10240MB");
 }
 
 #[test]
