@@ -18,7 +18,6 @@ pub use self::lists::{document, unfold};
 pub use self::problem::Problem;
 use crate::desired::DesiredCopy;
 use crate::object::{ObjectKey, Scope, Scopes};
-use crate::postgres::is_schedule_of;
 use crate::role::{self, Role};
 use crate::secret::{self, Unreadable, in_data};
 use crate::{names, pods};
@@ -157,7 +156,7 @@ pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, U
     // The database runs at the standby, too. So do its backups, unless the owner says otherwise.
     let is_database = |body: &Value| {
         let data = copy.database.as_ref().map(|wanted| &wanted.data);
-        data.is_some_and(|data| data.is_cluster(body) || (is_schedule_of(data, body) && Role::of(body).is_none()))
+        data.is_some_and(|data| data.is_cluster(body) || (data.is_own_schedule(body) && Role::of(body).is_none()))
     };
     for manifest in manifests.iter_mut().filter(|manifest| is_database(&manifest.body)) {
         let annotations = &mut manifest.body["metadata"]["annotations"];

@@ -20,8 +20,7 @@ use serde_json::Value;
 use verbund_model::ClusterName;
 use verbund_model::resource::{Data, DatabaseReport, ReplicaState, Replication, Stuck};
 
-pub(crate) use self::backups::is_schedule;
-pub use self::backups::{has_archive, is_schedule_of};
+pub use self::backups::has_archive;
 pub use self::commits::is_replicated;
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};

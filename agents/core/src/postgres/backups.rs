@@ -1,7 +1,6 @@
 //! Gives each copy of a database its own archive and its own base backups (data.md, "Backups").
 
 use serde_json::Value;
-use verbund_model::resource::Data;
 
 use super::Database;
 use super::fields::set;
@@ -10,17 +9,6 @@ use crate::manifest::Manifest;
 const BARMAN_PLUGIN: &str = "barman-cloud.cloudnative-pg.io";
 /// CloudNativePG uses the name of a `ScheduledBackup` as the value of a label.
 const MAX_NAME: usize = 63;
-
-/// Returns true for a `ScheduledBackup` that writes to an archive. Deleting it deletes no backup, unlike one for snapshots.
-pub(crate) fn is_schedule(object: &Value) -> bool {
-    let group = object["apiVersion"].as_str().and_then(|version| version.split('/').next());
-    group == Some(Data::GROUP) && object["kind"] == "ScheduledBackup" && object["spec"]["method"] != "volumeSnapshot"
-}
-
-#[must_use]
-pub fn is_schedule_of(data: &Data, object: &Value) -> bool {
-    is_schedule(object) && object["spec"]["cluster"]["name"] == *data.postgres
-}
 
 /// Returns true if a `Cluster` writes to an archive of Barman Cloud.
 #[must_use]
@@ -67,7 +55,7 @@ impl Database<'_> {
     /// Gives a copy its own `ScheduledBackup`, which starts with a backup, because WAL alone restores nothing. Returns other
     /// manifests unchanged, and `None` for a schedule whose copy does not exist yet.
     pub(crate) fn with_own_schedule(&self, mut manifest: Manifest) -> Option<Manifest> {
-        if !self.is_copy() || !is_schedule_of(self.data(), &manifest.body) {
+        if !self.is_copy() || !self.data().is_own_schedule(&manifest.body) {
             return Some(manifest);
         }
 

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
+use verbund_model::resource::Data;
 
 use crate::names;
 use crate::object::ObjectKey;
 use crate::observed::{ObservedCopy, ObservedObject};
 use crate::render::DesiredObject;
-use crate::{base, pods, postgres};
+use crate::{base, pods};
 
 /// Group, kind, namespace and name.
 type Identity<'a> = (&'a str, &'a str, Option<&'a str>, &'a str);
@@ -33,7 +34,7 @@ impl<'a> OwnObjects<'a> {
 
     /// Returns true if deleting an object may delete data.
     pub(super) fn may_hold_data(&self, key: &ObjectKey) -> bool {
-        pods::may_hold_data(&key.kind) && !self.get(key).is_some_and(|there| postgres::is_schedule(&there.live))
+        pods::may_hold_data(&key.kind) && !self.get(key).is_some_and(|there| Data::is_schedule(&there.live))
     }
 
     /// Returns the object without references to copied images if exactly that exists, because the references would restart its

@@ -1,6 +1,6 @@
 //! Cases in which commits do not wait for the standby.
 
-use std::time::Duration;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
 use tokio::time::sleep;
@@ -48,10 +48,16 @@ pub(super) async fn within_rpo(trial: &mut Trial, roles: Roles) -> Result<Outcom
 pub(super) async fn beyond_rpo(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let standby = trial.database(roles.standby)?;
     standby.0.cut_off_pods()?;
+    let cut = SystemTime::now().duration_since(UNIX_EPOCH)?.as_millis();
     sleep(Duration::from_secs(RPO.into())).await;
 
-    let described = trial.described()?;
-    ensure!(described.contains("behind"), "the lag is not shown:\n{described}");
+    let (described, cluster) = (trial.described()?, trial.federation.cluster_name(roles.standby)?);
+    let until = trial.get(&["replications", NAME])?["status"]["copies"][&cluster]["completeUntil"].as_u64();
+    let is_shown = described.contains("may lack") && until.is_some_and(|until| u128::from(until) <= cut);
+    ensure!(
+        is_shown,
+        "the replication broke at {cut}, but the standby counts as complete until {until:?}:\n{described}"
+    );
 
     Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;
     standby.0.reconnect_pods()?;

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 use verbund_agent_core::manifest::unfold;
-use verbund_agent_core::postgres::{has_archive, is_schedule_of};
+use verbund_agent_core::postgres::has_archive;
 use verbund_agent_core::quantity::Quantity;
 use verbund_model::resource::Workload;
 
@@ -30,7 +30,7 @@ impl Advice {
         let has_image = !cluster["spec"]["imageName"].is_null() || !cluster["spec"]["imageCatalogRef"].is_null();
         let (claimed, stated) = (claimed_bytes(&cluster["spec"]), spec.requirements.amounts.storage_bytes);
         let sets_commits = cluster["spec"]["bootstrap"].to_string().to_lowercase().contains("synchronous_commit");
-        let has_schedule = objects.iter().any(|object| is_schedule_of(data, object));
+        let has_schedule = objects.iter().any(|object| data.is_own_schedule(object));
 
         let all = [
             (!has_image).then_some(Self::NoImage),

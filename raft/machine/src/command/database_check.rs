@@ -1,6 +1,6 @@
 //! The measurements of databases: the lag of a standby, and the proof that its database may be deleted (architecture/data.md).
 
-use verbund_model::resource::{DatabaseCheck, Lag, Measurement, ReplicaState, Replication, Stuck};
+use verbund_model::resource::{DatabaseCheck, Lag, Measurement, Millis, ReplicaState, Replication, Stuck, Workload};
 use verbund_model::{ClusterName, WorkloadName};
 
 use crate::command_context::CommandContext;
@@ -22,10 +22,11 @@ impl CommandContext<'_> {
         let detached_in = replication.detached().map(|_| replication.round);
         match measurement {
             Measurement::Lag { lineage, lag } if is_standby && lineage == replication.lineage => {
-                check.lag = Some(match lag {
-                    Lag::Since(time) => Lag::Since(time.min(self.now)),
-                    other => other,
-                });
+                check.lag = Some(lag);
+                if let Lag::Since(time) = lag {
+                    check.lag = Some(Lag::Since(time.min(self.now)));
+                    self.correct_complete_until(replication, time);
+                }
             }
             Measurement::Stuck { round, end } if is_standby && detached_in == Some(round) => {
                 if check.stuck.is_none_or(|stuck| stuck.end != end) {
@@ -60,6 +61,24 @@ impl CommandContext<'_> {
         changes
     }
 
+    /// The log learns only after some seconds that a standby is gone. Commits that do not wait have continued meanwhile.
+    fn correct_complete_until(&self, replication: &mut Replication, proven: Millis) {
+        let waited = self.state.find::<Workload>(&replication.workload).is_none_or(|one| one.value.spec.rpo == 0);
+        let standby = replication.detached().filter(|_| !waited).cloned();
+
+        if let Some(copy) = standby.and_then(|standby| replication.copies.get_mut(&standby)) {
+            copy.complete_until = copy.complete_until.map(|until| until.min(proven));
+        }
+    }
+
+    /// Returns the time before which a standby that does not keep up has every row.
+    pub(super) fn behind_since(&self, replication: &Replication) -> Option<Millis> {
+        match self.state.find::<DatabaseCheck>(&replication.workload)?.value.lag? {
+            Lag::Since(time) => Some(time),
+            Lag::Small | Lag::Unknown => None,
+        }
+    }
+
     /// Stores a replication, and forgets the measurements that no longer apply to it.
     pub(super) fn put_replication(&mut self, replication: Replication) {
         if let Some(before) = self.state.find::<DatabaseCheck>(&replication.workload) {
@@ -79,9 +98,8 @@ impl CommandContext<'_> {
     /// Writes into the incident of a failover which rows the new primary may lack, if that is known.
     pub(super) fn report_lost_rows(&mut self, before: &Replication, after: &Replication) {
         let fails_over = after.lineage != before.lineage && before.standby.as_ref() == Some(&after.primary);
-        let lag = self.state.find::<DatabaseCheck>(&before.workload).and_then(|check| check.value.lag);
 
-        if let Some(Lag::Since(since)) = lag.filter(|_| fails_over && before.current().is_none()) {
+        if let Some(since) = self.behind_since(before).filter(|_| fails_over && before.current().is_none()) {
             let reason = IncidentReason::RowsLeftBehind { cluster: before.primary.clone(), since, until: self.now };
             self.explain(&before.workload, &before.primary, &reason);
         }

@@ -97,8 +97,9 @@ impl CommandContext<'_> {
             return;
         }
         if let Some(standby) = replication.standby.clone() {
+            let behind = self.behind_since(replication).filter(|_| replication.state != ReplicaState::Current);
             let copy = replication.copies.entry(standby).or_default();
-            (copy.complete_until, copy.kept) = (Some(self.now), false);
+            (copy.complete_until, copy.kept) = (behind.or(Some(self.now)), false);
         }
         replication.state = state;
         // A standby becomes current under the configuration of the round in which it joined.

@@ -134,6 +134,25 @@ fn failover_within_the_rpo_keeps_the_old_database_and_states_the_window() {
 }
 
 #[test]
+fn detached_standby_is_complete_only_until_its_measured_time() {
+    for is_measured_first in [false, true] {
+        let mut scene = Scene::new(within_rpo());
+        scene.observe(&[Streaming]);
+        let since = scene.country.f.clock - 8_000;
+
+        if is_measured_first {
+            scene.lags(Lag::Since(since));
+        }
+        scene.observe(&[Detached]);
+        if !is_measured_first {
+            scene.lags(Lag::Since(since));
+        }
+
+        assert_eq!(scene.log().complete_until(&name(&scene.standby)), Some(since), "{is_measured_first}");
+    }
+}
+
+#[test]
 fn person_decides_unless_the_loss_is_allowed_and_proven() {
     let asking = WorkloadSpec { failover: FailoverAuthority::Automatic, ..within_rpo() };
     for (spec, age) in [(asking, Some(0)), (within_rpo(), Some(61_000)), (within_rpo(), None)] {

@@ -34,8 +34,24 @@ impl Data {
     /// Returns true if a Kubernetes object is the `Cluster` of this database.
     #[must_use]
     pub fn is_cluster(&self, object: &Value) -> bool {
+        Self::has_kind(object, "Cluster") && object["metadata"]["name"] == *self.postgres
+    }
+
+    /// Returns true for a `ScheduledBackup` that writes to an archive. Deleting it deletes no backup, unlike one for snapshots.
+    #[must_use]
+    pub fn is_schedule(object: &Value) -> bool {
+        Self::has_kind(object, "ScheduledBackup") && object["spec"]["method"] != "volumeSnapshot"
+    }
+
+    /// Returns true if the object is such a schedule for this database.
+    #[must_use]
+    pub fn is_own_schedule(&self, object: &Value) -> bool {
+        Self::is_schedule(object) && object["spec"]["cluster"]["name"] == *self.postgres
+    }
+
+    fn has_kind(object: &Value, kind: &str) -> bool {
         let group = object["apiVersion"].as_str().and_then(|version| version.split_once('/')).map(|(group, _)| group);
-        group == Some(Self::GROUP) && object["kind"] == "Cluster" && object["metadata"]["name"] == *self.postgres
+        group == Some(Self::GROUP) && object["kind"] == kind
     }
 
     /// Returns the name of the sealed secret with the CA of the database, which has the keys `ca.crt` and `ca.key`. Returns
