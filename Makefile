@@ -31,6 +31,7 @@ help:
 	@echo "make testbed-down   stop them"
 	@echo "make demo-kubernetes  run the demo on real Kubernetes clusters (root), until Ctrl-C"
 	@echo "make test-data      test RUNS=10 times that a workload with PostgreSQL survives the loss of its site with all rows (root); ONLY=backup TIMINGS=standard OPERATORS=oldest"
+	@echo "make test-data-controls  check that an earlier release loses rows in the cases of make test-data that protect them (root)"
 	@echo "make test-files     test the manual's recipe for files with a failover and the way back (root)"
 	@echo "make test-fencing   test RUNS=10 times that an exclusive workload never runs twice despite faults (root)"
 	@echo "make test-restarts  test TIMES=10 times that restarts of daemons, agents and API servers do not affect workloads (root)"
@@ -110,15 +111,25 @@ demo-kubernetes: prerequisites kubernetes postgres
 	$(together) --bin verbund --bin verbund-demo-kubernetes --bin verbund-testbed
 	$(CARGO_TARGET_DIR)/debug/verbund-demo-kubernetes
 
-test-data: prerequisites kubernetes postgres
+.PHONY: data-programs test-data-controls
+data-programs: prerequisites kubernetes postgres
+	@.ci/databases >/dev/null
 	$(together) --bin verbund --bin verbund-test-data --bin verbund-testbed
-	programs=$$(.ci/databases) && $(CARGO_TARGET_DIR)/debug/verbund-test-data --programs "$$programs" --runs $(or $(RUNS),10) \
-	  $(if $(ONLY),--only $(ONLY)) $(if $(TIMINGS),--timings $(TIMINGS)) $(if $(OPERATORS),--operators $(OPERATORS))
 
-chaos-data: prerequisites kubernetes postgres
-	$(together) --bin verbund --bin verbund-test-data --bin verbund-testbed
-	programs=$$(.ci/databases) && $(CARGO_TARGET_DIR)/debug/verbund-test-data --programs "$$programs" \
-	  --seeds $(or $(SEEDS),$$(shuf -i 1-999999 -n 8 | paste -sd,)) --instances $(or $(INSTANCES),1)
+test_data = $(CARGO_TARGET_DIR)/debug/verbund-test-data --programs "$$(.ci/databases)" \
+  $(if $(ONLY),--only $(ONLY)) $(if $(TIMINGS),--timings $(TIMINGS)) $(if $(OPERATORS),--operators $(OPERATORS))
+
+test-data: data-programs
+	$(test_data) --runs $(or $(RUNS),10)
+
+# The last release without the protections.
+test-data-controls: export VERBUND_RELEASE = add58bb2c74ec2e586ae37ca992ce6ae894469e8
+test-data-controls: data-programs
+	@.ci/first-release
+	VERBUND_BIN=$$(.ci/first-release where) $(test_data) --controls
+
+chaos-data: data-programs
+	$(test_data) --seeds $(or $(SEEDS),$$(shuf -i 1-999999 -n 8 | paste -sd,)) --instances $(or $(INSTANCES),1)
 
 test-files: prerequisites kubernetes postgres
 	$(together) --bin verbund --bin verbund-test-files --bin verbund-testbed

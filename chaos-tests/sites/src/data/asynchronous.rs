@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use tokio::time::sleep;
 
 use super::case::Outcome;
-use super::faults::waits_for_a_person;
+use super::faults::{AFTERMATH, waits_for_a_person};
 use super::trial::{Roles, Trial};
 use super::workload::NAME;
 use crate::failover::Loss;
@@ -14,6 +14,23 @@ use crate::operator::until;
 
 /// The `rpo` of these cases, in seconds.
 pub(super) const RPO: u32 = 60;
+
+/// Turns `synchronous_commit` off for the application, and cuts the active site off. It has the last copy of some rows.
+pub(super) async fn unsafe_role(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let reconnect = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'";
+    trial.database(roles.active)?.sql(&["ALTER ROLE app SET synchronous_commit = off", reconnect]).await?;
+    sleep(2 * AFTERMATH).await;
+
+    let (begin, reported) = (trial.client.now(), trial.status()?);
+    Loss::LinkCut.strike(&mut trial.federation, roles.active).await?;
+    trial.answers(roles.standby).await?;
+    trial.database(roles.standby)?.sql(&["ALTER ROLE app RESET synchronous_commit", reconnect]).await?;
+
+    let lost = give_up_old_site(trial, roles, begin).await?;
+    ensure!(lost > 0, "no row is missing, so commits waited for the standby");
+    ensure!(reported.contains("synchronous_commit"), "status does not warn:\n{reported}");
+    Ok(Outcome { lost, reported, ..Outcome::default() })
+}
 
 /// Cuts the active site off, and accepts the loss of rows. Then its database must not accept a row from any client.
 pub(super) async fn accepted_loss(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
@@ -67,16 +84,21 @@ pub(super) async fn beyond_rpo(trial: &mut Trial, roles: Roles) -> Result<Outcom
     Ok(Outcome { reported: format!("$ verbund describe standby\n{described}{reported}"), ..Outcome::default() })
 }
 
-/// Lets the old site return, and gives up its database. Returns the number of lost rows, which must all be from the seconds
-/// after `begin`, or just before.
+/// Lets the old site return, which must keep its database, and then gives that up. Returns the number of lost rows, which must
+/// all be from the seconds after `begin`, or just before.
 async fn give_up_old_site(trial: &mut Trial, roles: Roles, begin: Duration) -> Result<usize> {
     let lost = trial.missing(roles.standby).await?;
     let early = lost.iter().find(|row| row.answered + Duration::from_secs(1) < begin);
     ensure!(early.is_none(), "LOST: {early:?} was acknowledged before the loss");
     trial.give_up(&lost);
 
+    let old = trial.database(roles.active)?;
+    let claims = old.claims().await?;
     Loss::LinkCut.mend(&mut trial.federation, roles.active).await?;
     trial.federation.kit.returned(roles.active).await?;
+
+    sleep(3 * AFTERMATH).await;
+    ensure!(old.claims().await? == claims, "LOST: the last copy of {} rows was deleted", lost.len());
 
     let cluster = trial.federation.cluster_name(roles.active)?;
     let delete = async || trial.run(&["delete", "data", NAME, "--cluster", &cluster, "--yes"]);

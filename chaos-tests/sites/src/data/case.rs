@@ -36,7 +36,7 @@ pub enum Case {
     WalGone,
     /// `apply` refuses settings that could lose rows.
     UnsafeSettings,
-    /// SQL turns `synchronous_commit` off for a role. `status` warns.
+    /// SQL turns `synchronous_commit` off for a role. `status` warns, and a failover keeps the old database.
     UnsafeRole,
     /// CloudNativePG rejects a change of the manifest. Then the replication breaks, and later the active site is lost.
     RejectedManifest,
@@ -103,6 +103,16 @@ impl Case {
     /// The cases in which the active site is lost, and the workload fails over by itself.
     pub const LOSSES: [Self; 3] = [Self::LinkCut, Self::PowerOff, Self::AgentKilled];
 
+    /// The cases that lose an acknowledged row without their protection.
+    pub const PROTECTED: [Self; 6] = [
+        Self::UnsafeRole,
+        Self::BusyCheckpointer,
+        Self::AcceptedLoss,
+        Self::LateInstance,
+        Self::StandbyAhead,
+        Self::LateStandby,
+    ];
+
     #[must_use]
     pub const fn loss(self) -> Option<Loss> {
         match self {
@@ -155,7 +165,7 @@ impl Case {
             Self::StandbyBehind => faults::standby_behind(trial, roles).await,
             Self::BothLost => faults::lose_both(trial, roles).await,
             Self::WalGone => faults::remove_wal(trial, roles).await,
-            Self::UnsafeRole => refusals::unsafe_role(trial, roles).await,
+            Self::UnsafeRole => asynchronous::unsafe_role(trial, roles).await,
             Self::RejectedManifest => refusals::rejected_manifest(trial, roles).await,
             Self::Closed => closed::closed_by_default(trial, roles).await,
             Self::BusyCheckpointer => instances::busy_checkpointer(trial, roles).await,

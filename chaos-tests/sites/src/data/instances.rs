@@ -101,6 +101,12 @@ async fn lose_current_instances(trial: &Trial, roles: Roles) -> Result<String> {
     current.push(database.primary_pod().await?);
 
     database.stop_instances(&late).await?;
+    until("the operator noticing the stopped instance", async || {
+        let ready = database.cluster().await?["status"]["readyInstances"].take();
+        ensure!(ready == current.len(), "{ready} instances are ready");
+        Ok(())
+    })
+    .await?;
     trial.answers(roles.active).await?;
     sleep(AFTERMATH).await;
 

@@ -44,22 +44,6 @@ pub(super) fn unsafe_settings(trial: &Trial) -> Result<Outcome> {
     Ok(Outcome { reported, ..Outcome::default() })
 }
 
-/// Turns `synchronous_commit` off with SQL, for a role that never writes. `status` must warn.
-pub(super) async fn unsafe_role(trial: &Trial, roles: Roles) -> Result<Outcome> {
-    let database = trial.database(roles.active)?;
-    database.sql(&["CREATE ROLE hasty", "ALTER ROLE hasty SET synchronous_commit = off"]).await?;
-
-    let warned = until("a warning about the setting", async || {
-        let status = trial.status()?;
-        ensure!(status.contains("synchronous_commit"), "{status}");
-        Ok(status)
-    });
-    let warned = warned.await;
-
-    database.sql(&["DROP ROLE hasty"]).await?;
-    Ok(Outcome { reported: warned?, ..Outcome::default() })
-}
-
 /// Applies changes that CloudNativePG rejects. Commits must continue without the standby, and the workload must fail over.
 pub(super) async fn rejected_manifest(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     let (mut document, standby) = (trial.document(1), trial.database(roles.standby)?);

@@ -37,6 +37,9 @@ struct Options {
     /// Runs only these cases, separated by commas.
     #[arg(long, value_name = "CASE", value_delimiter = ',')]
     only: Vec<Case>,
+    /// Expects the cases that protect rows to lose some. For an earlier release in `VERBUND_BIN`.
+    #[arg(long, conflicts_with = "seeds")]
+    controls: bool,
     /// Directory for the sites' data and logs. Its path must be short [default: a temporary directory].
     #[arg(long)]
     directory: Option<PathBuf>,
@@ -93,17 +96,26 @@ async fn run(options: &Options) -> Result<()> {
 /// Runs the cases. Without `--keep`, it repairs the sites after a failure, and continues with the next case.
 async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) -> Result<()> {
     let mut failed = Vec::new();
-    for &case in Case::value_variants().iter().filter(|case| options.only.is_empty() || options.only.contains(case)) {
+    let all = if options.controls && options.only.is_empty() { &Case::PROTECTED } else { Case::value_variants() };
+
+    for &case in all.iter().filter(|case| options.only.is_empty() || options.only.contains(case)) {
+        let is_control = options.controls && Case::PROTECTED.contains(&case);
         match repeat(case, options.runs, trial, results).await {
-            Ok(()) => {}
+            Ok(()) if is_control => {
+                println!("FAILED: the control {case} did not lose a row");
+                failed.push(case.to_string());
+            }
+            Ok(()) => continue,
+            Err(error) if is_control && format!("{error:#}").contains("LOST") => println!("as expected: {error:#}"),
             Err(error) if options.keep => return Err(error),
             Err(error) => {
                 println!("FAILED: {error:#}");
                 failed.push(case.to_string());
-                trial.repair().await.with_context(|| format!("repairing the sites after {case} failed"))?;
             }
         }
+        trial.repair().await.with_context(|| format!("repairing the sites after {case} failed"))?;
     }
+
     ensure!(failed.is_empty(), "these cases failed: {}", failed.join(", "));
     Ok(())
 }
