@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, bail};
 use serde_json::{Value, json};
 use verbund_testbed::Site;
 
@@ -61,10 +61,19 @@ impl Database {
         self.kubectl(&["annotate", CLUSTER, &format!("{FENCED}-")]).await.map(drop)
     }
 
-    /// Makes an instance the primary within this site, as `kubectl cnpg promote` does.
+    /// Makes an instance the primary within this site, as `kubectl cnpg promote` does. The operator takes that back while the
+    /// instance is not ready.
     pub(super) async fn promote(&self, name: &str) -> Result<()> {
         let patch = json!({ "status": { "targetPrimary": name, "phase": "Switchover in progress" } }).to_string();
-        self.kubectl(&["patch", CLUSTER, "--subresource=status", "--type=merge", "--patch", &patch]).await.map(drop)
+
+        until(&format!("the promotion of {name}"), async || {
+            if self.primary_pod().await? != name {
+                self.kubectl(&["patch", CLUSTER, "--subresource=status", "--type=merge", "--patch", &patch]).await?;
+                bail!("it is not the primary yet");
+            }
+            Ok(())
+        })
+        .await
     }
 
     /// While the node is cordoned, deleted pods do not return, as if their machines were lost.

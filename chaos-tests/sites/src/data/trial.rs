@@ -316,11 +316,27 @@ impl Trial {
     /// missing now.
     pub async fn repair(&mut self) -> Result<()> {
         self.end_faults().await?;
+        for member in self.members() {
+            self.database(member)?.cordon(false).await?;
+        }
+
         if self.is_deployed() {
+            until("a standby that receives rows", async || self.release_standby()).await?;
             let roles = self.settled().await?;
             let missing = self.missing(roles.active).await?;
             self.give_up(&missing);
         }
+        Ok(())
+    }
+
+    /// Gives up the standby's database if it is kept. Fails while the standby is detached.
+    fn release_standby(&self) -> Result<()> {
+        let Replication { standby, state, .. } = self.replication()?;
+        if let Some(standby) = standby.filter(|_| self.described().is_ok_and(|text| text.contains("delete data"))) {
+            self.run(&["delete", "data", NAME, "--cluster", &standby, "--yes"])?;
+        }
+
+        ensure!(state != ReplicaState::Detached, "it is detached");
         Ok(())
     }
 
