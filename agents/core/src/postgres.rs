@@ -196,10 +196,13 @@ impl<'a> Database<'a> {
 
     /// Returns what happens to a standby's database that can never catch up. Returns `None` for all others.
     pub(crate) fn verdict(&self) -> Option<Verdict> {
-        let is_detached = self.replication()?.detached() == Some(self.here);
-        let end = self.seen.stuck_at().filter(|_| is_detached)?;
+        self.replication()?.detached().filter(|standby| *standby == self.here)?;
         let keep = |why: &str| Verdict::Keep(self.way_out(&format!("the database here cannot catch up, and {why}")));
+        if self.seen.hopeless && self.seen.sample.is_none() {
+            return Some(keep("cannot be compared with the primary, because it gives no metrics"));
+        }
 
+        let end = self.seen.stuck_at()?;
         let Some(measuring) = &self.wanted.measuring else {
             return Some(keep("is copied again by itself only with log format 7"));
         };

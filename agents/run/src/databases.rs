@@ -150,7 +150,9 @@ async fn look<D: Driver>(
         }
         None => {}
     }
-    if copy.role == DesiredRole::Standby && seen.sample.is_some_and(|sample| !sample.writable && !sample.receiving) {
+
+    let may_be_stuck = seen.sample.map_or(seen.trouble.is_some(), |sample| !sample.writable && !sample.receiving);
+    if copy.role == DesiredRole::Standby && may_be_stuck {
         seen.hopeless = cannot_catch_up(driver, workload, &reading).await;
     }
     Ok((seen, reading.address()))

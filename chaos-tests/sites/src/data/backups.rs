@@ -43,6 +43,7 @@ impl Garage {
              rpc_bind_addr = '127.0.0.1:3901'\nrpc_public_addr = '127.0.0.1:3901'\nrpc_secret = '{secret}'\n\
              [s3_api]\ns3_region = 'us-east-1'\napi_bind_addr = '0.0.0.0:{S3_PORT}'\n"
         );
+        fs::create_dir_all(space.directory())?;
         fs::write(&file, configuration)?;
         let garage = |line: &str| {
             let mut command = Command::new(programs.garage());

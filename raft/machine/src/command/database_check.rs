@@ -20,6 +20,7 @@ impl CommandContext<'_> {
 
         let (is_primary, is_standby) = (replication.primary == *cluster, replication.standby.as_ref() == Some(cluster));
         let detached_in = replication.detached().map(|_| replication.round);
+        let is_followed = replication.serving && replication.follower().is_some();
         match measurement {
             Measurement::Lag { lineage, lag } if is_standby && lineage == replication.lineage => {
                 check.lag = Some(lag);
@@ -28,11 +29,11 @@ impl CommandContext<'_> {
                     self.correct_complete_until(replication, time);
                 }
             }
-            Measurement::Stuck { round, end } if is_standby && detached_in == Some(round) => {
-                if check.stuck.is_none_or(|stuck| stuck.end != end) {
-                    let proofs = check.stuck.map_or(0, |stuck| stuck.proofs);
-                    check.stuck = Some(Stuck { end, contained: None, proofs });
-                }
+            Measurement::Stuck { round, end }
+                if is_standby && detached_in == Some(round) && check.stuck.is_none_or(|stuck| stuck.end != end) =>
+            {
+                let proofs = check.stuck.map_or(0, |stuck| stuck.proofs);
+                check.stuck = Some(Stuck { end, contained: None, proofs });
             }
             Measurement::Compared { round, standby, primary } if is_primary && detached_in == Some(round) => {
                 if let Some(stuck) = check.stuck.as_mut().filter(|one| one.end == standby && one.contained.is_none()) {
@@ -42,11 +43,9 @@ impl CommandContext<'_> {
                     keep_standby(replication, !contained);
                 }
             }
-            Measurement::Upgrading { round } if is_primary && round == replication.round => {
-                if replication.serving && replication.follower().is_some() {
-                    self.set_state(replication, ReplicaState::Detached);
-                    check.upgrading = true;
-                }
+            Measurement::Upgrading { round } if is_primary && is_followed && round == replication.round => {
+                self.set_state(replication, ReplicaState::Detached);
+                check.upgrading = true;
             }
             Measurement::Settings { skips_standby, has_own_wal_size } if is_primary => {
                 (check.skips_standby, check.has_own_wal_size) = (skips_standby, has_own_wal_size);

@@ -347,6 +347,16 @@ fn stuck_replica_is_discarded_once_the_primary_has_every_row() {
 }
 
 #[test]
+fn stuck_replica_without_a_sample_is_kept_and_names_the_way_out() {
+    let mut site = stuck_standby();
+    site.seen.sample = None;
+    let actions = site.compare(Stuck { end: END, contained: Some(true), proofs: 1 });
+
+    assert!(reports(&actions).is_empty() && site.live().is_some());
+    assert!(format!("{actions:?}").contains("gives no metrics; save what you need"), "{actions:?}");
+}
+
+#[test]
 fn stuck_replica_is_kept_without_a_proof() {
     let proof = Stuck { end: END, contained: Some(true), proofs: 1 };
     let others = [
