@@ -41,7 +41,7 @@ pub enum Why {
     HadNoLease,
     /// The database of a standby cannot follow the primary.
     CannotFollow,
-    /// While these instances of a database run, the operator does not create the pod of its primary.
+    /// While these instances of a database run, the operator does not start its primary.
     BlocksPrimary,
     /// Nothing needs to change. The action only reports.
     Observed,

@@ -25,11 +25,11 @@ pub use self::commits::is_replicated;
 pub use self::image::wanted_major;
 pub(crate) use self::objects::{companions, key};
 pub use self::observer::Observer;
-pub use self::sample::{DatabaseReading, Sample, Seen, Stream, is_full, is_hopeless, service_name};
+pub use self::sample::{DatabaseReading, Sample, Seen, Stream, is_down, is_full, is_hopeless, service_name};
 use self::tracker::Tracker;
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
 use crate::names;
-use crate::observed::ObservedCopy;
+use crate::observed::{ObservedCopy, ObservedPod};
 
 /// The relation of the database in this cluster to the primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,6 +76,8 @@ pub struct Database<'a> {
     here: &'a ClusterName,
     /// Its `Cluster`, as read from the API server.
     live: Option<Arc<Value>>,
+    /// The names of the workload's `ScheduledBackup`s in this cluster.
+    schedules: Vec<String>,
     seen: Seen,
 }
 
@@ -87,7 +89,10 @@ impl<'a> Database<'a> {
         let key = key(copy, &wanted.data);
         let live = observed.objects.iter().find(|(other, _)| other.identity() == key.identity());
         let live = live.map(|(_, object)| object.live.clone());
-        Some(Self { copy, wanted, here, live, seen })
+
+        let schedules = observed.objects.keys().filter(|key| key.kind.kind == "ScheduledBackup");
+        let schedules = schedules.map(|key| key.name.clone()).collect();
+        Some(Self { copy, wanted, here, live, schedules, seen })
     }
 
     /// Returns true if this cluster does not have its `Cluster`.
@@ -212,6 +217,14 @@ impl<'a> Database<'a> {
             Some((true, ..=Stuck::MAX_COPIES)) => Verdict::Replace,
             Some((true, _)) => keep("earlier copies could not either; the primary needs a larger wal_keep_size"),
         })
+    }
+
+    /// Returns the pod that has run without PostgreSQL for too long. If PostgreSQL dies while CloudNativePG restarts it, the
+    /// operator waits for the whole `startDelay`, an hour by default.
+    pub(crate) fn stalled_instance<'p>(&self, pods: &'p [ObservedPod]) -> Option<&'p str> {
+        let primary = &self.live.as_ref().filter(|_| self.seen.needs_restart)?["status"]["currentPrimary"];
+        let pod = pods.iter().find(|pod| *primary == *pod.name && !pod.terminating)?;
+        Some(&pod.name)
     }
 
     fn way_out(&self, problem: &str) -> String {

@@ -64,7 +64,7 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredOb
     let desired =
         manifests.into_iter().filter(|manifest| role::exists_at(&manifest.body, &manifest.key.kind, copy.role));
     let desired = desired.filter_map(|manifest| match context.database {
-        Some(database) => database.with_own_schedule(manifest),
+        Some(database) => database.fit_schedule(manifest),
         None => Some(manifest),
     });
     let objects = desired.map(|manifest| {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_agent_core::postgres::{
-    DatabaseReading, Observer, Sample, Seen, is_full, is_hopeless, needs_frequent_samples, waits_for_operator,
+    DatabaseReading, Observer, Sample, Seen, is_down, is_full, is_hopeless, needs_frequent_samples, waits_for_operator,
     wanted_major,
 };
 use verbund_agent_core::{DesiredCopy, DesiredDatabase, DesiredRole, Driver, LogQuery};
@@ -75,7 +75,8 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
                 let Some(watched) = all.get_mut(&copy.workload) else { continue };
                 let (here, now) = (&shared.config.cluster, shared.clock.tick());
                 (watched.is_running, watched.took) = (false, now.saturating_sub(watched.sampled));
-                let (seen, address) = looked.unwrap_or_else(|error| (Seen { trouble: Some(error), ..Seen::default() }, None));
+                let (mut seen, address) = looked.unwrap_or_else(|error| (Seen { trouble: Some(error), ..Seen::default() }, None));
+                seen.needs_restart = watched.observer.needs_restart(&seen, now);
                 if let Some(error) = &seen.trouble
                     && watched.sampled > watched.changed + HURRY
                     && let Some(unlogged) = repeats.due(error, std::time::Instant::now())
@@ -131,11 +132,12 @@ async fn look<D: Driver>(
     let Some(DesiredDatabase { data, .. }) = wanted else { return Ok(Default::default()) };
     let (workload, failed) = (&copy.workload, |error: D::Error| error.to_string());
     let reading = driver.database(workload, data, timeout).await.map_err(failed)?;
-    let mut seen = Seen::default();
+    let mut seen = Seen { has_sidecar: reading.has_sidecar(), ..Seen::default() };
     match &reading.metrics {
         Some(Ok(metrics)) => {
             seen.sample = Sample::parse(metrics);
             seen.is_full = seen.sample.is_none() && is_full(metrics);
+            seen.is_down = seen.sample.is_none() && is_down(metrics);
             seen.needs_upgrade = seen.sample.and_then(|sample| sample.end).is_some_and(|end| Some(end.major) < major);
 
             let trouble =

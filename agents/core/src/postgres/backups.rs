@@ -52,9 +52,19 @@ impl Database<'_> {
         }
     }
 
+    /// Returns a manifest as this database needs it, or `None` for a `ScheduledBackup` whose first backup would fail now.
+    pub(crate) fn fit_schedule(&self, manifest: Manifest) -> Option<Manifest> {
+        let manifest = self.with_own_schedule(manifest)?;
+
+        // A running database gets a new plugin only with its next pod, and the operator does not repeat a failed backup.
+        let needs_plugin = self.data().is_own_schedule(&manifest.body) && manifest.body["spec"]["method"] == "plugin";
+        let is_early = needs_plugin && !self.seen.has_sidecar && !self.schedules.contains(&manifest.key.name);
+        (!is_early).then_some(manifest)
+    }
+
     /// Gives a copy its own `ScheduledBackup`, which starts with a backup, because WAL alone restores nothing. Returns other
     /// manifests unchanged, and `None` for a schedule whose copy does not exist yet.
-    pub(crate) fn with_own_schedule(&self, mut manifest: Manifest) -> Option<Manifest> {
+    fn with_own_schedule(&self, mut manifest: Manifest) -> Option<Manifest> {
         if !self.is_copy() || !self.data().is_own_schedule(&manifest.body) {
             return Some(manifest);
         }

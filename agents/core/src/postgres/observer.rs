@@ -9,6 +9,8 @@ use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
 
 /// How far a standby that is behind must have advanced before that is reported again, in milliseconds.
 const LAG_STEP: u64 = 60_000;
+/// How long a pod may run without PostgreSQL, in milliseconds. PostgreSQL opens its socket before it recovers.
+const DOWN_LIMIT: u64 = 45_000;
 
 /// The observations of one database.
 #[derive(Debug, Default)]
@@ -16,9 +18,16 @@ pub struct Observer {
     tracker: Tracker,
     /// The meter of a standby, with the lineage in which it began.
     meter: Option<(u64, LagMeter)>,
+    down_since: Option<u64>,
 }
 
 impl Observer {
+    /// Returns true for one sample each time that the pod has run without PostgreSQL for too long.
+    pub fn needs_restart(&mut self, seen: &Seen, now: u64) -> bool {
+        self.down_since = seen.is_down.then(|| self.down_since.unwrap_or(now));
+        self.down_since.take_if(|since| now >= since.saturating_add(DOWN_LIMIT)).is_some()
+    }
+
     /// Takes a look at the database that began after the agent had read `copy`. `now` is in milliseconds.
     pub fn see(&mut self, copy: &DesiredCopy, here: &ClusterName, seen: &Seen, now: u64) -> Vec<DatabaseReport> {
         let Some(wanted) = &copy.database else { return Vec::new() };

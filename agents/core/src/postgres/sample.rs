@@ -69,9 +69,18 @@ pub fn service_name(data: &Data) -> String {
 /// Returns true if the metrics say that the query failed because all connections are taken.
 #[must_use]
 pub fn is_full(metrics: &str) -> bool {
-    let mut errors =
-        metrics.lines().filter(|line| line.starts_with("cnpg_errors_total{errorUserQueries=\"verbund_replica "));
-    errors.any(|line| line.contains("SQLSTATE 53300"))
+    failed_with(metrics, "SQLSTATE 53300")
+}
+
+/// Returns true if the metrics say that the pod runs without PostgreSQL, although nobody has fenced it.
+#[must_use]
+pub fn is_down(metrics: &str) -> bool {
+    failed_with(metrics, "dial unix") && metrics.lines().any(|line| line == "cnpg_collector_fencing_on 0")
+}
+
+fn failed_with(metrics: &str, cause: &str) -> bool {
+    let is_error = |line: &&str| line.starts_with("cnpg_errors_total{errorUserQueries=\"verbund_replica ");
+    metrics.lines().filter(is_error).any(|line| line.contains(cause))
 }
 
 /// Returns true if a line in the log of a replica suggests that it must be copied again. That alone never deletes it.
@@ -175,6 +184,14 @@ pub struct DatabaseReading {
 }
 
 impl DatabaseReading {
+    /// Returns true if the pod has a container that runs beside PostgreSQL, as each plugin needs it.
+    #[must_use]
+    pub fn has_sidecar(&self) -> bool {
+        let Some(pod) = &self.pod else { return false };
+        let mut early = pod["spec"]["initContainers"].as_array().into_iter().flatten();
+        early.any(|container| container["restartPolicy"] == "Always") || pod["spec"]["containers"][1].is_object()
+    }
+
     /// Returns the address of the load balancer. Without one, returns that of the pod's node with the node port.
     #[must_use]
     pub fn address(&self) -> Option<Address> {
@@ -202,6 +219,12 @@ pub struct Seen {
     pub hopeless: bool,
     /// True if it gives no sample because all its connections are taken.
     pub is_full: bool,
+    /// True if its pod runs without PostgreSQL.
+    pub is_down: bool,
+    /// True if that has lasted so long that the pod must be replaced.
+    pub needs_restart: bool,
+    /// True if its pod has a sidecar.
+    pub has_sidecar: bool,
     /// True if it runs an older major version than the manifest names.
     pub needs_upgrade: bool,
     /// The lineage during which its owner requested its deletion.

@@ -151,6 +151,20 @@ fn only_refused_connections_count_as_full() {
 
     assert!(is_full(&error("FATAL: remaining connection slots are reserved (SQLSTATE 53300)")));
     assert!(!is_full(&error("FATAL: the database system is starting up (SQLSTATE 57P03)")));
+
+    let without_socket = |fenced| error("dial error: dial unix") + &format!("cnpg_collector_fencing_on {fenced}\n");
+    assert!(is_down(&without_socket(0)) && !is_down(&without_socket(1)));
+}
+
+#[test]
+fn pod_is_replaced_once_after_a_long_time_without_postgres() {
+    let mut observer = Observer::default();
+    let looks = [(0, true), (40, false), (42, true), (86, true), (88, true), (90, true)];
+
+    let restarts =
+        looks.map(|(second, is_down)| observer.needs_restart(&Seen { is_down, ..Seen::default() }, second * 1_000));
+
+    assert_eq!(restarts, [false, false, false, false, true, false]);
 }
 
 #[test]

@@ -37,9 +37,12 @@ impl Work<'_> {
         }
     }
 
-    /// Stops the instances that keep the operator from creating the primary's pod again.
+    /// Stops the instances that keep the operator from starting the primary again.
     pub(super) fn make_way_for_primary(&mut self, copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_>) {
-        let pods = context.database.map(|database| database.blocking_instances(&observed.pods)).unwrap_or_default();
+        let Some(database) = context.database else { return };
+        let mut pods = database.blocking_instances(&observed.pods);
+        pods.extend(database.stalled_instance(&observed.pods).map(str::to_owned));
+
         if !pods.is_empty() {
             self.push(Act::RestartPods { pods, grace: copy.stop_budget }, Why::BlocksPrimary);
         }

@@ -46,6 +46,8 @@ pub enum Case {
     BusyCheckpointer,
     /// The replication breaks while all connections of the primary are taken.
     ConnectionsFull,
+    /// During a planned move, PostgreSQL is killed while CloudNativePG restarts it as a replica.
+    KilledInRestart,
     /// With `rpo` above 0, a person fails over while the old site still runs.
     AcceptedLoss,
     /// With `failover: within-rpo`, the active site is cut off.
@@ -170,6 +172,7 @@ impl Case {
             Self::Closed => closed::closed_by_default(trial, roles).await,
             Self::BusyCheckpointer => instances::busy_checkpointer(trial, roles).await,
             Self::ConnectionsFull => instances::connections_full(trial, roles).await,
+            Self::KilledInRestart => instances::kill_during_restart(trial, roles).await,
             Self::AcceptedLoss => asynchronous::accepted_loss(trial, roles).await,
             Self::WithinRpo => asynchronous::within_rpo(trial, roles).await,
             Self::BeyondRpo => asynchronous::beyond_rpo(trial, roles).await,

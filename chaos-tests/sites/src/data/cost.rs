@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use serde_json::json;
 use verbund_kit::bench::render;
 
 use super::case::Outcome;
@@ -23,7 +24,13 @@ pub(super) async fn measure(trial: &mut Trial, roles: Roles) -> Result<Outcome> 
     let mut alone = document["spec"]["manifests"][0].clone();
     alone["metadata"]["name"] = ALONE.into();
     alone["metadata"]["annotations"]["verbund.de/data"] = "disposable".into();
-    document["spec"]["manifests"].as_array_mut().context("no manifests")?.push(alone);
+
+    // The agent opens the network only for the database that it replicates.
+    let open = json!({
+        "apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": { "name": ALONE },
+        "spec": { "podSelector": { "matchLabels": { "cnpg.io/cluster": ALONE } }, "ingress": [{}], "egress": [{}] },
+    });
+    document["spec"]["manifests"].as_array_mut().context("no manifests")?.extend([alone, open]);
     trial.change(document).await?;
 
     let (database, pod) = (trial.database(roles.active)?, format!("{ALONE}-1"));

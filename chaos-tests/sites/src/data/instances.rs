@@ -7,7 +7,7 @@ use tokio::time::sleep;
 use verbund_model::resource::ReplicaState;
 
 use super::case::Outcome;
-use super::faults::{AFTERMATH, continues_alone};
+use super::faults::{AFTERMATH, continues_alone, planned_move};
 use super::history;
 use super::trial::{Roles, Trial};
 use super::workload::NAME;
@@ -33,6 +33,17 @@ while :; do
 done"#;
 /// Takes all connections, until `psql` is killed.
 const TAKE_CONNECTIONS: &str = "for one in $(seq 150); do sleep 200 | psql -X >/dev/null 2>&1 & done >/dev/null 2>&1";
+/// Kills the next PostgreSQL that starts in the pod.
+const KILL_NEXT: &str = r#"
+pid() { head -1 "$PGDATA/postmaster.pid" 2>/dev/null; }
+old=$(pid)
+(until new=$(pid); [ "${new:-$old}" != "$old" ]; do sleep 0.02; done; kill -KILL "$new") >/dev/null 2>&1 &"#;
+
+/// Kills PostgreSQL at the moment in which CloudNativePG would not start it again.
+pub(super) async fn kill_during_restart(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    trial.database(roles.active)?.shell(KILL_NEXT).await?;
+    planned_move(trial, roles).await
+}
 
 /// Deletes the primary's pod. The workload must stay at its site.
 pub(super) async fn lose_pod(trial: &mut Trial, roles: Roles) -> Result<Outcome> {

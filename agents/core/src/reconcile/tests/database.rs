@@ -68,6 +68,8 @@ struct Site {
     given: Given,
     /// The time at which the API server has created the `Cluster`.
     created: Option<&'static str>,
+    /// The `wal_keep_size` that the operator's webhook fills in.
+    default_wal_size: Option<&'static str>,
 }
 
 impl Site {
@@ -95,6 +97,7 @@ impl Site {
             seen: Seen { claims: Some(0), ..Seen::default() },
             given: HELD,
             created: None,
+            default_wal_size: None,
         }
     }
 
@@ -161,6 +164,10 @@ impl Site {
             actions.iter().for_each(|action| self.toy.carry_out(&action.act).unwrap());
             if let Some((live, status)) = self.live().zip(status) {
                 live["status"] = status;
+            }
+            if let Some((default, live)) = self.default_wal_size.zip(self.live()) {
+                let size = &mut live["spec"]["postgresql"]["parameters"]["wal_keep_size"];
+                *size = size.as_str().unwrap_or(default).into();
             }
             if let Some((created, live)) = self.created.zip(self.live()) {
                 live["metadata"]["creationTimestamp"] = created.into();
@@ -504,14 +511,14 @@ fn unknown_kind_in_the_manifests_does_not_make_commits_wait() {
 #[test]
 fn copy_keeps_more_wal_only_if_the_primary_does() {
     let mut site = Site::standby();
-    site.live().unwrap()["spec"]["postgresql"]["parameters"]["wal_keep_size"] = "512MB".into();
+    site.default_wal_size = Some("512MB");
+    site.run();
     site.write(json!({ "storage": { "size": "40Gi" } }));
-    assert!(site.spec()["postgresql"]["parameters"]["wal_keep_size"].is_null());
+    assert_eq!(site.spec()["postgresql"]["parameters"]["wal_keep_size"], "512MB");
 
     let check = json!({ "workload": "wohngeld", "lineage": 10, "upgrading": false, "skipsStandby": false, "hasOwnWalSize": true });
     let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
     site.copy.database.as_mut().unwrap().measuring = Some(measuring);
-    site.live().unwrap()["spec"]["postgresql"]["parameters"]["wal_keep_size"] = "512MB".into();
     site.run();
     assert_eq!(site.spec()["postgresql"]["parameters"]["wal_keep_size"], "10240MB");
 }
@@ -576,6 +583,10 @@ fn with_backups(mut site: Site, method: &str) -> Site {
     site.copy.manifests = all.iter().map(|one| verbund_model::Document::from_value(one).unwrap()).collect();
     site.created = Some("2026-01-02T03:04:05Z");
     site.run();
+    assert!(names_of(&site, "ScheduledBackup").is_empty(), "the pod has no plugin yet");
+
+    site.seen.has_sidecar = true;
+    site.run();
     site
 }
 
@@ -602,6 +613,26 @@ fn each_copy_has_its_own_archive_and_schedule() {
     site.run();
     assert_eq!(names_of(&site, "ScheduledBackup"), ["daily-20260202030405"]);
     assert!(site.toy.objects.values().any(|object| object["spec"]["immediate"] == true));
+}
+
+#[test]
+fn schedule_stays_while_the_pod_is_away() {
+    let mut site = with_backups(Site::standby(), "plugin");
+    site.seen = Seen::default();
+    site.run();
+
+    assert_eq!(names_of(&site, "ScheduledBackup"), ["daily-20260102030405"]);
+}
+
+#[test]
+fn pod_without_postgres_is_replaced() {
+    let mut site = with_image(Site::standby(), "postgres:16.4");
+    site.seen = Seen { is_down: true, ..Seen::default() };
+    let restarts = |actions: Vec<Action>| actions.iter().any(|action| action.why == Why::BlocksPrimary);
+    assert!(!restarts(site.run()));
+
+    site.seen.needs_restart = true;
+    assert!(restarts(site.run()));
 }
 
 #[test]
