@@ -116,7 +116,7 @@ pub fn verify_behind(
         return Err(Bad::Genesis { reason: t!("why-other-state") });
     }
     let mut replay = Replay::new(state, before.federation, verifier);
-    let frame = next(&mut frames, Some(replay.last_index()))?;
+    let frame = next(&mut frames, replay.last_record())?;
     replay.follow(frame, &mut frames, visit)?;
     let (more, state) = replay.finish(&Options::default())?;
     let dissent = [before.dissent, more.dissent].concat();
@@ -129,8 +129,8 @@ fn open<R: Read>(export: R) -> Result<FrameReader<R>, Bad> {
 
 fn next<R: Read>(frames: &mut FrameReader<R>, after: Option<u64>) -> Result<Frame, Bad> {
     frames.next().map_err(|error| match error {
-        FrameError::End | FrameError::Cut => Bad::Cut { after: after.unwrap_or(0) },
-        FrameError::Size(length) => Bad::FrameSize { length, after: after.unwrap_or(0) },
+        FrameError::End | FrameError::Cut => Bad::Cut { after },
+        FrameError::Size(length) => Bad::FrameSize { length, after },
         FrameError::Io(error) => Bad::Io { reason: error.to_string() },
     })
 }
@@ -138,7 +138,7 @@ fn next<R: Read>(frames: &mut FrameReader<R>, after: Option<u64>) -> Result<Fram
 fn genesis(frame: Frame, options: &Options) -> Result<(State, FederationId), Bad> {
     let wrong = |reason: String| Bad::Genesis { reason };
     if frame.kind != GENESIS {
-        return Err(Bad::Frame { kind: frame.kind, after: 0 });
+        return Err(Bad::Frame { kind: frame.kind, after: None });
     }
     let (_, federation) = Genesis::from_bytes(&frame.payload).map_err(|e| wrong(e.to_string()))?;
     if let Some(wanted) = options.federation.filter(|wanted| *wanted != federation) {
@@ -186,11 +186,16 @@ impl<'a> Replay<'a> {
         self.state.head().index
     }
 
+    /// Returns the index of the last record, or `None` before the first one.
+    fn last_record(&self) -> Option<u64> {
+        (self.state.entries() > 0).then(|| self.last_index())
+    }
+
     /// Restores the state at which the export begins. Returns the frame after its snapshot.
     fn restore<R: Read>(&mut self, start: Frame, frames: &mut FrameReader<R>) -> Result<Frame, Bad> {
         let wrong = |reason: String| Bad::Start { reason };
         let Ok(head) = serde_json::from_slice::<Head>(&start.payload) else {
-            return Err(Bad::Frame { kind: start.kind, after: 0 });
+            return Err(Bad::Frame { kind: start.kind, after: None });
         };
         let mut restore = Restore::new();
         let behind = loop {
@@ -219,7 +224,7 @@ impl<'a> Replay<'a> {
             match frame.kind {
                 // Only the end may follow a manifest.
                 RECORD | HEAD | MANIFEST if self.manifest.is_some() => {
-                    return Err(Bad::Frame { kind: frame.kind, after: self.last_index() });
+                    return Err(Bad::Frame { kind: frame.kind, after: self.last_record() });
                 }
                 RECORD => self.record(&frame.payload, visit)?,
                 HEAD => self.head(&frame.payload)?,
@@ -231,15 +236,15 @@ impl<'a> Replay<'a> {
                         _ => Err(Bad::Trailing),
                     };
                 }
-                kind => return Err(Bad::Frame { kind, after: self.last_index() }),
+                kind => return Err(Bad::Frame { kind, after: self.last_record() }),
             }
-            frame = next(frames, Some(self.last_index()))?;
+            frame = next(frames, self.last_record())?;
         }
     }
 
     fn record(&mut self, payload: &[u8], visit: Visit<'_>) -> Result<(), Bad> {
         self.confirm_index();
-        let index = self.last_index() + 1;
+        let index = self.last_record().map_or(0, |last| last + 1);
         let bad = |reason: &str| Bad::Record { index, reason: reason.to_owned() };
         let (chain, bytes) = payload.split_at_checked(32).ok_or_else(|| bad(&t!("why-short")))?;
         let record = AuditRecord::from_bytes(bytes).map_err(|e| bad(&e.to_string()))?;
@@ -317,7 +322,7 @@ impl<'a> Replay<'a> {
     fn manifest(&mut self, frame: &Frame) -> Result<(), Bad> {
         let bad = |reason: String| Bad::Manifest { reason };
         // A changed byte can turn a frame of another kind into this one.
-        let none = Bad::Frame { kind: frame.kind, after: self.last_index() };
+        let none = Bad::Frame { kind: frame.kind, after: self.last_record() };
         let signed: SignedManifest = serde_json::from_slice(&frame.payload).map_err(|_| none)?;
         if serde_json::to_vec(&signed).ok().as_deref() != Some(&frame.payload) {
             return Err(bad(t!("why-form")));

@@ -131,6 +131,8 @@ fn with_backups(mut document: Value, garage: &Garage) -> Value {
     garage.add_store(&mut document);
     document["spec"]["manifests"][0]["spec"]["plugins"] =
         json!([{ "name": PLUGIN, "isWALArchiver": true, "parameters": { "barmanObjectName": "s3" } }]);
+    // A standby's backup ends only when the primary begins a new WAL segment.
+    document["spec"]["manifests"][0]["spec"]["postgresql"]["parameters"]["archive_timeout"] = "20s".into();
 
     let schedule = json!({
         "apiVersion": "postgresql.cnpg.io/v1", "kind": "ScheduledBackup", "metadata": { "name": "daily" },

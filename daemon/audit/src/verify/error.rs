@@ -62,24 +62,24 @@ pub enum Bad {
         sites: usize,
     },
     /// The export is incomplete.
-    #[error("{}", t!("bad-cut", after = *.after))]
+    #[error("{}", t!("bad-cut", place = place(*.after)))]
     Cut {
-        /// Index of the last complete record.
-        after: u64,
+        /// Index of the last complete record, if there is one.
+        after: Option<u64>,
     },
     /// The header of a frame contains an impossible size.
-    #[error("{}", t!("bad-frame-size", after = *.after, length = *.length))]
+    #[error("{}", t!("bad-frame-size", place = place(*.after), length = *.length))]
     FrameSize {
         length: u32,
-        /// Index of the last complete record.
-        after: u64,
+        /// Index of the last complete record, if there is one.
+        after: Option<u64>,
     },
     /// A frame is of an unknown kind, or in the wrong place.
-    #[error("{}", t!("bad-frame", after = *.after, kind = format!("{:#04x}", .kind)))]
+    #[error("{}", t!("bad-frame", place = place(*.after), kind = format!("{:#04x}", .kind)))]
     Frame {
         kind: u8,
-        /// Index of the last complete record.
-        after: u64,
+        /// Index of the last complete record, if there is one.
+        after: Option<u64>,
     },
     /// The checksum in the last frame is wrong.
     #[error("{}", t!("bad-end", after = *.after))]
@@ -103,12 +103,14 @@ pub enum Bad {
 impl Bad {
     /// Returns the index of the first wrong record, as far as it is known. Returns `None` if no record is wrong.
     #[must_use]
-    pub const fn first_record(&self) -> Option<u64> {
+    pub fn first_record(&self) -> Option<u64> {
         match self {
             Self::Record { index, .. } => Some(*index),
             Self::Missing { wanted, .. } => Some(*wanted),
             Self::Rewritten { from, .. } | Self::Unsigned { from, .. } => Some(*from),
-            Self::Cut { after } | Self::FrameSize { after, .. } | Self::Frame { after, .. } => Some(*after + 1),
+            Self::Cut { after } | Self::FrameSize { after, .. } | Self::Frame { after, .. } => {
+                Some(after.map_or(0, |index| index + 1))
+            }
             Self::Io { .. }
             | Self::NoExport
             | Self::Genesis { .. }
@@ -121,4 +123,8 @@ impl Bad {
             | Self::TooShort { .. } => None,
         }
     }
+}
+
+fn place(after: Option<u64>) -> String {
+    after.map_or_else(|| t!("bad-place-start"), |index| t!("bad-place-after", index = index))
 }

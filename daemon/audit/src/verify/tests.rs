@@ -87,15 +87,18 @@ fn points_at(bad: &Bad, kind: u8, index: u64) -> bool {
                 || matches!(
                     bad,
                     Bad::End { after: 0 }
-                        | Bad::Frame { after: 0, .. }
-                        | Bad::FrameSize { after: 0, .. }
-                        | Bad::Cut { after: 0 }
+                        | Bad::Frame { after: None, .. }
+                        | Bad::FrameSize { after: None, .. }
+                        | Bad::Cut { after: None }
                 )
         }
-        // The first record may have index 0 or 1.
+        // The first record may have index 0 or 1. If its index is unknown, the error must not call entry 0 valid.
+        RECORD if index == 1 => {
+            matches!(bad, Bad::End { .. } | Bad::Head { .. } | Bad::Record { index: 1, .. })
+                || bad.first_record() == Some(0)
+        }
         RECORD => {
             bad.first_record() == Some(index)
-                || (index == 1 && bad.first_record() == Some(0))
                 || *bad == Bad::End { after: index - 1 }
                 || matches!(bad, Bad::Head { index: i, .. } if *i == index - 1)
         }
@@ -325,7 +328,10 @@ fn manifest_is_valid_only_for_its_backup() {
     for at in 5..changed[last].len() {
         changed[last][at] ^= 1;
         let bad = check(&assembled(&changed), any()).unwrap_err();
-        assert!(matches!(bad, Bad::Manifest { .. } | Bad::Frame { kind: MANIFEST, after: 12 }), "byte {at}: {bad}");
+        assert!(
+            matches!(bad, Bad::Manifest { .. } | Bad::Frame { kind: MANIFEST, after: Some(12) }),
+            "byte {at}: {bad}"
+        );
         changed[last][at] ^= 1;
     }
     // The manifest of an older backup, then a record after the manifest.

@@ -47,7 +47,7 @@ fn apply_creates_the_ca_once_and_names_the_missing_operator() {
     let plan = json(&scene.run("anna", &format!("plan -f {file} -o json")).expect(5));
     assert_eq!(plan[0]["volumesThatStay"], json!([]));
     let said = scene.run("anna", &format!("apply -f {file} --plan {}", plan[0]["plan"].as_str().unwrap())).expect(0);
-    let missing = "CloudNativePG operator, which is missing on nord-1";
+    let missing = "CloudNativePG operator, 1.28 or newer, which is missing on nord-1";
     assert!(said.talk.contains(missing) && said.out.contains("created"), "{}", said.all());
     assert!(scene.run("anna", "why fach").out.contains(missing));
     let spec = &get(&scene, "workloads fach")["spec"];
