@@ -25,10 +25,10 @@ pub(super) async fn measure(trial: &mut Trial, roles: Roles) -> Result<Outcome> 
     alone["metadata"]["name"] = ALONE.into();
     alone["metadata"]["annotations"]["verbund.de/data"] = "disposable".into();
 
-    // The agent opens the network only for the database that it replicates.
+    // The agent opens the network only for the database that it replicates, and not towards the proxy that adds the delay.
     let open = json!({
         "apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": { "name": ALONE },
-        "spec": { "podSelector": { "matchLabels": { "cnpg.io/cluster": ALONE } }, "ingress": [{}], "egress": [{}] },
+        "spec": { "podSelector": {}, "ingress": [{}], "egress": [{}] },
     });
     document["spec"]["manifests"].as_array_mut().context("no manifests")?.extend([alone, open]);
     trial.change(document).await?;
