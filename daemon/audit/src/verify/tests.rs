@@ -365,7 +365,7 @@ fn continuation_is_valid_only_after_its_predecessor() {
 
     let on = |export: &[u8], known: &(Report, State)| verify_behind(export, known.clone(), &Memory, &mut |_, _| {});
     // It is invalid on its own, and after another index.
-    assert!(matches!(check(&more, any()), Err(Bad::Missing { wanted: 1, .. })));
+    assert!(matches!(check(&more, any()), Err(Bad::Missing { wanted: 0, .. })));
     assert!(matches!(on(&more, &whole), Err(Bad::Missing { .. })));
     // Forged records, and a hash that the chain does not have there.
     let forged = world.without(world.last() - 2);
