@@ -325,6 +325,9 @@ impl Trial {
             let roles = self.settled().await?;
             let missing = self.missing(roles.active).await?;
             self.give_up(&missing);
+
+            // An instance that has rows which its primary lacks would not start again.
+            self.change(self.document(1)).await?;
         }
         Ok(())
     }
