@@ -229,7 +229,7 @@ impl<'a> Replay<'a> {
                 RECORD => self.record(&frame.payload, visit)?,
                 HEAD => self.head(&frame.payload)?,
                 MANIFEST => self.manifest(&frame)?,
-                END if frame.payload != frame.before.0 => return Err(Bad::End { after: self.last_index() }),
+                END if frame.payload != frame.before.0 => return Err(Bad::End { after: self.last_record() }),
                 END => {
                     return match frames.next() {
                         Err(FrameError::End) => Ok(()),

@@ -184,7 +184,7 @@ pub struct DatabaseReading {
 }
 
 impl DatabaseReading {
-    /// Returns true if the pod has a container that runs beside PostgreSQL, as each plugin needs it.
+    /// Returns true if the pod has a container beside PostgreSQL. Each plugin runs in one.
     #[must_use]
     pub fn has_sidecar(&self) -> bool {
         let Some(pod) = &self.pod else { return false };
@@ -223,7 +223,7 @@ pub struct Seen {
     pub is_down: bool,
     /// True if that has lasted so long that the pod must be replaced.
     pub needs_restart: bool,
-    /// True if its pod has a sidecar.
+    /// True if its pod has a sidecar, in which a plugin can run.
     pub has_sidecar: bool,
     /// True if it runs an older major version than the manifest names.
     pub needs_upgrade: bool,

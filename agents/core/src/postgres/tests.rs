@@ -146,7 +146,7 @@ fn standby_reports_once_that_it_is_stuck() {
 }
 
 #[test]
-fn only_refused_connections_count_as_full() {
+fn errors_in_the_metrics_show_whether_postgres_is_full_or_down() {
     let error = |text| format!("cnpg_errors_total{{errorUserQueries=\"verbund_replica on db postgres: {text}\"}} 1\n");
 
     assert!(is_full(&error("FATAL: remaining connection slots are reserved (SQLSTATE 53300)")));

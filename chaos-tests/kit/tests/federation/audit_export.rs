@@ -144,9 +144,10 @@ fn same_records(exports: &[Vec<u8>]) -> Result<()> {
 /// Changes one byte anywhere in a record, in the genesis document, in a head, and in the last frame.
 fn flipped(cli: &Auditor<'_>, whole: &[u8], rng: &mut StdRng) {
     let frames = record_frames(whole).unwrap();
-    for number in 0..FLIPS {
-        // The first record is always among them, because no index precedes it.
-        let frame = &frames[if number < 4 { 0 } else { rng.random_range(0..frames.len()) }];
+    let random: Vec<usize> = (0..FLIPS).map(|_| rng.random_range(0..frames.len())).collect();
+
+    // The first record is a special case, because no record precedes it.
+    for frame in [0; 4].into_iter().chain(random).map(|position| &frames[position]) {
         let index = record(whole, frame).unwrap().at.index;
         // The first byte marks the frame as a record. Changing it is another case.
         let at = rng.random_range(frame.range.start + 1..frame.range.end);

@@ -25,7 +25,7 @@ pub(super) async fn measure(trial: &mut Trial, roles: Roles) -> Result<Outcome> 
     alone["metadata"]["name"] = ALONE.into();
     alone["metadata"]["annotations"]["verbund.de/data"] = "disposable".into();
 
-    // The agent opens the network only for the database that it replicates, and not towards the proxy that adds the delay.
+    // The agent's policy would block the second database, and the proxy that adds the delay.
     let open = json!({
         "apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": { "name": ALONE },
         "spec": { "podSelector": {}, "ingress": [{}], "egress": [{}] },

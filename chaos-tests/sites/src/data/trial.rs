@@ -326,7 +326,7 @@ impl Trial {
             let missing = self.missing(roles.active).await?;
             self.give_up(&missing);
 
-            // An instance that has rows which its primary lacks would not start again.
+            // Remove the other instances. One that is ahead of its primary would not start again.
             self.change(self.document(1)).await?;
         }
         Ok(())

@@ -82,10 +82,10 @@ pub enum Bad {
         after: Option<u64>,
     },
     /// The checksum in the last frame is wrong.
-    #[error("{}", t!("bad-end", after = *.after))]
+    #[error("{}", t!("bad-end", place = place(*.after)))]
     End {
-        /// Index of the last complete record.
-        after: u64,
+        /// Index of the last complete record, if there is one.
+        after: Option<u64>,
     },
     /// There is data after the last frame.
     #[error("{}", t!("bad-trailing"))]

@@ -86,7 +86,7 @@ fn points_at(bad: &Bad, kind: u8, index: u64) -> bool {
             matches!(bad, Bad::Genesis { .. } | Bad::Federation { .. })
                 || matches!(
                     bad,
-                    Bad::End { after: 0 }
+                    Bad::End { after: None }
                         | Bad::Frame { after: None, .. }
                         | Bad::FrameSize { after: None, .. }
                         | Bad::Cut { after: None }
@@ -94,18 +94,18 @@ fn points_at(bad: &Bad, kind: u8, index: u64) -> bool {
         }
         // The first record may have index 0 or 1. If its index is unknown, the error must not call entry 0 valid.
         RECORD if index == 1 => {
-            matches!(bad, Bad::End { .. } | Bad::Head { .. } | Bad::Record { index: 1, .. })
+            matches!(bad, Bad::End { after: None } | Bad::Head { index: 0, .. } | Bad::Record { index: 1, .. })
                 || bad.first_record() == Some(0)
         }
         RECORD => {
             bad.first_record() == Some(index)
-                || *bad == Bad::End { after: index - 1 }
+                || *bad == Bad::End { after: Some(index - 1) }
                 || matches!(bad, Bad::Head { index: i, .. } if *i == index - 1)
         }
         HEAD => {
             matches!(bad, Bad::Head { index: i, .. } if *i == index)
                 || bad.first_record() == Some(index + 1)
-                || *bad == Bad::End { after: index }
+                || *bad == Bad::End { after: Some(index) }
         }
         END => {
             matches!(bad, Bad::End { .. } | Bad::Trailing)

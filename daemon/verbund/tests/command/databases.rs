@@ -52,7 +52,8 @@ fn apply_creates_the_ca_once_and_names_the_missing_operator() {
     assert!(scene.run("anna", "why fach").out.contains(missing));
     let spec = &get(&scene, "workloads fach")["spec"];
     assert_eq!((&spec["secrets"], &spec["failover"]), (&json!(["db-sites-ca"]), &json!("automatic")));
-    assert_eq!(spec["requirements"]["kinds"], json!([]));
+    let sign_of_version = json!({ "group": "postgresql.cnpg.io", "version": "v1", "kind": "FailoverQuorum" });
+    assert_eq!(spec["requirements"]["kinds"], json!([sign_of_version]));
     let created = get(&scene, "secrets fach.db-sites-ca");
     assert_eq!((&created["spec"]["keys"], &created["spec"]["delegated"]), (&json!(["ca.crt", "ca.key"]), &json!(true)));
     assert!(created["spec"]["recipients"]["nord"].is_object(), "nord may install the operator later");
