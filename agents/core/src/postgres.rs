@@ -153,9 +153,28 @@ impl<'a> Database<'a> {
         match self.copy.role {
             DesiredRole::Active => self.live.is_some(),
             DesiredRole::Standby => self.live.is_some() && self.task() == Task::Follow,
-            DesiredRole::Stopping => self.hands_over_to().is_some(),
+            DesiredRole::Stopping => self.hands_over_to().is_some() && !self.gives_up_demotion(),
             DesiredRole::Gone { .. } => false,
         }
+    }
+
+    /// Returns true if the move ends like a failover. CloudNativePG may never finish a demotion during which it loses a pod.
+    fn gives_up_demotion(&self) -> bool {
+        let check = self.wanted.measuring.as_ref().and_then(|measuring| measuring.check.as_ref());
+        let skips_standby = check.is_some_and(|check| check.skips_standby);
+        let has_all_rows = self.replication().and_then(Replication::current).is_some() && !skips_standby;
+
+        self.seen.is_demotion_late && has_all_rows && self.demotion_token().is_none()
+    }
+
+    /// Returns the reason why a planned move waits. It names the way out once the demotion is late.
+    pub(crate) fn awaited_demotion(&self) -> String {
+        let Some(standby) = self.hands_over_to().filter(|_| self.seen.is_demotion_late) else {
+            return "waiting until CloudNativePG has stopped the primary".to_owned();
+        };
+
+        let command = format!("verbund failover {} --to {standby} --accept data-loss", self.copy.workload);
+        format!("CloudNativePG has not stopped the primary, and the standby may lack rows; wait, or run \"{command}\"")
     }
 
     /// Returns true once the log has the proof that this primary has stopped cleanly.

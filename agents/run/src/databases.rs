@@ -77,6 +77,7 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
                 (watched.is_running, watched.took) = (false, now.saturating_sub(watched.sampled));
                 let (mut seen, address) = looked.unwrap_or_else(|error| (Seen { trouble: Some(error), ..Seen::default() }, None));
                 seen.needs_restart = watched.observer.needs_restart(&seen, now);
+                seen.is_demotion_late = watched.observer.is_demotion_late(&copy, now);
                 if let Some(error) = &seen.trouble
                     && watched.sampled > watched.changed + HURRY
                     && let Some(unlogged) = repeats.due(error, std::time::Instant::now())

@@ -304,7 +304,8 @@ impl Shared {
         let position = |sample: Sample| (!sample.writable && waits_for_operator(copy)).then_some(sample.position);
         let decisive = |seen: &Seen| {
             let sample = seen.sample.map(|sample| (sample.writable, sample.local_replicas, position(sample)));
-            (sample, seen.claims, seen.hopeless, seen.stuck_at(), seen.needs_restart, seen.has_sidecar)
+            let delays = (seen.needs_restart, seen.is_demotion_late);
+            (sample, seen.claims, seen.hopeless, seen.stuck_at(), delays, seen.has_sidecar)
         };
         let changed = decisive(&self.seen_database(copy)) != decisive(&seen);
         self.inner().databases.insert(copy.workload.clone(), ((copy.role, copy.epoch), seen));

@@ -2,7 +2,7 @@
 //! (lease.md 11). At a lost site, that is impossible until the site returns.
 
 use serde::Serialize;
-use verbund_model::resource::{Cluster, CopyRole, Millis, Placement, Presence};
+use verbund_model::resource::{Cluster, CopyPhase, CopyRole, Millis, Placement, Presence};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, SiteName, WorkloadName};
 
@@ -22,6 +22,9 @@ pub struct Unconfirmed {
     pub since: Millis,
     /// Its site, and since when that is lost (RFC 3339), if it is.
     pub lost: Option<(SiteName, String)>,
+    /// The problem or step that its agent reported last, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
 }
 
 /// Returns the copies of a placement that are being stopped, with what is known about their sites. Fails if the site
@@ -30,7 +33,11 @@ pub async fn unconfirmed(client: &Client, placement: &Placement) -> Result<Vec<U
     let mut found = Vec::new();
     for copy in placement.copies.iter().filter(|copy| copy.role == CopyRole::Stopping) {
         let lost = lost(client, &copy.cluster).await?;
-        found.push(Unconfirmed { cluster: copy.cluster.clone(), epoch: copy.epoch, since: copy.since, lost });
+        let reason = match &copy.phase {
+            CopyPhase::Starting { reason } | CopyPhase::Failed { reason } => Some(reason.clone()),
+            CopyPhase::Pending | CopyPhase::Ready => None,
+        };
+        found.push(Unconfirmed { cluster: copy.cluster.clone(), epoch: copy.epoch, since: copy.since, lost, reason });
     }
     Ok(found)
 }
@@ -54,13 +61,17 @@ impl Unconfirmed {
     #[must_use]
     pub fn text(&self, workload: &WorkloadName) -> String {
         let (cluster, epoch) = (self.cluster.to_string(), self.epoch);
-        match &self.lost {
-            Some((site, since)) => {
+        match (&self.lost, &self.reason) {
+            (Some((site, since)), _) => {
                 let (site, since) = (site.to_string(), local_of(since));
                 let command = confirmation(workload, &self.cluster, epoch);
                 t!("unconfirmed-lost", cluster = cluster, epoch = epoch, site = site, since = since, command = command)
             }
-            None => t!("unconfirmed-stopping", cluster = cluster, epoch = epoch, since = local(self.since)),
+            (None, Some(reason)) => {
+                let since = local(self.since);
+                t!("unconfirmed-reported", cluster = cluster, epoch = epoch, since = since, reason = reason.as_str())
+            }
+            (None, None) => t!("unconfirmed-stopping", cluster = cluster, epoch = epoch, since = local(self.since)),
         }
     }
 }
@@ -71,11 +82,18 @@ mod tests {
 
     #[test]
     fn unconfirmed_copy_shows_the_loss_of_its_site() {
-        let mut copy =
-            Unconfirmed { cluster: "nord-a".parse().unwrap(), epoch: 3, since: 1_800_000_000_000, lost: None };
+        let mut copy = Unconfirmed {
+            cluster: "nord-a".parse().unwrap(),
+            epoch: 3,
+            since: 1_800_000_000_000,
+            lost: None,
+            reason: None,
+        };
         let workload: WorkloadName = "kfz".parse().unwrap();
         let stopping = copy.text(&workload);
         assert!(stopping.contains("nord-a") && stopping.contains(&local(copy.since)), "{stopping}");
+        copy.reason = Some("waiting for the operator".to_owned());
+        assert!(copy.text(&workload).contains("waiting for the operator"));
         let since = "2027-01-15T08:00:00.000Z".to_owned();
         copy.lost = Some(("nord".parse().unwrap(), since.clone()));
         let lost = copy.text(&workload);

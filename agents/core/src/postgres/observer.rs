@@ -4,13 +4,15 @@ use verbund_model::ClusterName;
 use verbund_model::resource::{DatabaseReport, Lag, Measurement, ReplicaState, Replication};
 
 use super::lag::LagMeter;
-use super::{Sample, Seen, Tracker};
+use super::{Sample, Seen, Tracker, waits_for_operator};
 use crate::desired::{DesiredCopy, DesiredDatabase, DesiredRole, Measuring};
 
 /// How far a standby that is behind must have advanced before that is reported again, in milliseconds.
 const LAG_STEP: u64 = 60_000;
 /// How long a pod may run without PostgreSQL, in milliseconds. PostgreSQL opens its socket before it recovers.
 const DOWN_LIMIT: u64 = 45_000;
+/// How long a demotion may take after the workload's `stopBudget`, in milliseconds.
+const DEMOTION_LIMIT: u64 = 60_000;
 
 /// The observations of one database.
 #[derive(Debug, Default)]
@@ -19,6 +21,7 @@ pub struct Observer {
     /// The meter of a standby, with the lineage in which it began.
     meter: Option<(u64, LagMeter)>,
     down_since: Option<u64>,
+    demoting_since: Option<u64>,
 }
 
 impl Observer {
@@ -26,6 +29,15 @@ impl Observer {
     pub fn needs_restart(&mut self, seen: &Seen, now: u64) -> bool {
         self.down_since = seen.is_down.then(|| self.down_since.unwrap_or(now));
         self.down_since.take_if(|since| now >= since.saturating_add(DOWN_LIMIT)).is_some()
+    }
+
+    /// Returns true if a planned move has waited too long for the demotion of this primary.
+    pub fn is_demotion_late(&mut self, copy: &DesiredCopy, now: u64) -> bool {
+        let is_demoting = copy.role == DesiredRole::Stopping && waits_for_operator(copy);
+        self.demoting_since = is_demoting.then(|| self.demoting_since.unwrap_or(now));
+
+        let limit = DEMOTION_LIMIT + u64::from(copy.stop_budget);
+        self.demoting_since.is_some_and(|since| now >= since.saturating_add(limit))
     }
 
     /// Takes a look at the database that began after the agent had read `copy`. `now` is in milliseconds.

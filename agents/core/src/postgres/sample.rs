@@ -223,6 +223,8 @@ pub struct Seen {
     pub is_down: bool,
     /// True if that has lasted so long that the pod must be replaced.
     pub needs_restart: bool,
+    /// True if a planned move has waited too long for its demotion.
+    pub is_demotion_late: bool,
     /// True if its pod has a sidecar, in which a plugin can run.
     pub has_sidecar: bool,
     /// True if it runs an older major version than the manifest names.

@@ -99,7 +99,7 @@ impl Work<'_> {
                     }
                 }
                 self.add_fallback(copy, observed, context);
-                "waiting until CloudNativePG has stopped the primary".to_owned()
+                database.awaited_demotion()
             }
             Err(unfit) => {
                 self.keep_replicating(copy, observed, context);

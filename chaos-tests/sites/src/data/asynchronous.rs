@@ -7,6 +7,7 @@ use tokio::time::sleep;
 
 use super::case::Outcome;
 use super::faults::{AFTERMATH, waits_for_a_person};
+use super::instances::miss_demotion;
 use super::trial::{Roles, Trial};
 use super::workload::NAME;
 use crate::failover::Loss;
@@ -45,6 +46,25 @@ pub(super) async fn accepted_loss(trial: &mut Trial, roles: Roles) -> Result<Out
     let lost = give_up_old_site(trial, roles, begin).await?;
     ensure!(written.is_err(), "LOST: the old primary acknowledged a row after the failover");
     Ok(Outcome { lost, reported, ..Outcome::default() })
+}
+
+/// Lets the primary miss its demotion. The move must wait for a person, and the command that it names must end it.
+pub(super) async fn stuck_move(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let (begin, to) = (trial.client.now(), trial.federation.cluster_name(roles.standby)?);
+    let way_out = ["failover", NAME, "--to", &to, "--accept", "data-loss"];
+    miss_demotion(trial, roles).await?;
+
+    let reported = until("the way out", async || {
+        let described = trial.say(&["describe", "workload", NAME])?.out;
+        let words: Vec<&str> = described.split_whitespace().collect();
+        ensure!(words.join(" ").contains(&way_out.join(" ")), "{described}");
+        Ok(described)
+    })
+    .await?;
+
+    trial.run(&[&way_out[..], &["--yes", "--no-wait"]].concat())?;
+    trial.answers(roles.standby).await?;
+    Ok(Outcome { lost: give_up_old_site(trial, roles, begin).await?, reported, ..Outcome::default() })
 }
 
 /// Cuts the active site off. The workload must fail over without a person, and the incident must state the window.

@@ -48,8 +48,12 @@ pub enum Case {
     ConnectionsFull,
     /// During a planned move, PostgreSQL is killed while CloudNativePG restarts it as a replica.
     KilledInRestart,
+    /// The primary's pod is lost during a planned move, before CloudNativePG has demoted it.
+    PodLostInMove,
     /// With `rpo` above 0, a person fails over while the old site still runs.
     AcceptedLoss,
+    /// Like `pod-lost-in-move`, but with `rpo` above 0. A person ends the move.
+    StuckMove,
     /// With `failover: within-rpo`, the active site is cut off.
     WithinRpo,
     /// The same, but the standby is further behind than `rpo`.
@@ -60,10 +64,10 @@ pub enum Case {
     PodLost,
     /// With three instances, the two that have every row are lost.
     LateInstance,
-    /// The same, but an administrator promotes the third instance. The standby has the last copy of some rows.
-    StandbyAhead,
     /// With three instances, the active site and the standby's receiving instance are lost.
     LateStandby,
+    /// Like `late-instance`, but an administrator promotes the third instance. The standby has the last copy of some rows.
+    StandbyAhead,
     /// A backup from before a failover and WAL from after it are restored to a chosen second.
     Backup,
     /// pgbench measures what a synchronous standby costs.
@@ -105,14 +109,14 @@ impl Case {
     /// The cases in which the active site is lost, and the workload fails over by itself.
     pub const LOSSES: [Self; 3] = [Self::LinkCut, Self::PowerOff, Self::AgentKilled];
 
-    /// The cases that lose an acknowledged row without their protection.
+    /// The cases that lose an acknowledged row without their protection. After the last one, such a release does not recover.
     pub const PROTECTED: [Self; 6] = [
         Self::UnsafeRole,
         Self::BusyCheckpointer,
         Self::AcceptedLoss,
         Self::LateInstance,
-        Self::StandbyAhead,
         Self::LateStandby,
+        Self::StandbyAhead,
     ];
 
     #[must_use]
@@ -139,7 +143,7 @@ impl Case {
             _ => 1,
         });
 
-        if matches!(self, Self::AcceptedLoss | Self::WithinRpo | Self::BeyondRpo) {
+        if matches!(self, Self::AcceptedLoss | Self::StuckMove | Self::WithinRpo | Self::BeyondRpo) {
             document["spec"]["rpo"] = asynchronous::RPO.into();
         }
         if matches!(self, Self::WithinRpo | Self::BeyondRpo) {
@@ -173,7 +177,9 @@ impl Case {
             Self::BusyCheckpointer => instances::busy_checkpointer(trial, roles).await,
             Self::ConnectionsFull => instances::connections_full(trial, roles).await,
             Self::KilledInRestart => instances::kill_during_restart(trial, roles).await,
+            Self::PodLostInMove => instances::lose_pod_during_move(trial, roles).await,
             Self::AcceptedLoss => asynchronous::accepted_loss(trial, roles).await,
+            Self::StuckMove => asynchronous::stuck_move(trial, roles).await,
             Self::WithinRpo => asynchronous::within_rpo(trial, roles).await,
             Self::BeyondRpo => asynchronous::beyond_rpo(trial, roles).await,
             Self::ReplicaLost => instances::lose_replica(trial, roles).await,

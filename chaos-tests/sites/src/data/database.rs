@@ -76,6 +76,12 @@ impl Database {
         .await
     }
 
+    /// While the operator is paused, it does not act on changes of the `Cluster`.
+    pub(super) async fn pause_operator(&self, is_paused: bool) -> Result<()> {
+        let annotations = json!({ "cnpg.io/reconciliationLoop": is_paused.then_some("disabled") });
+        self.patch(&json!({ "metadata": { "annotations": annotations } })).await
+    }
+
     /// While the node is cordoned, deleted pods do not return, as if their machines were lost.
     pub(super) async fn cordon(&self, is_closed: bool) -> Result<()> {
         self.0.kubectl(&[if is_closed { "cordon" } else { "uncordon" }, self.0.name()]).await.map(drop)

@@ -58,9 +58,8 @@ pub(super) async fn planned_move(trial: &mut Trial, roles: Roles) -> Result<Outc
     let databases = [trial.database(roles.active)?, trial.database(roles.standby)?];
     let claims = async || anyhow::Ok([databases[0].claims().await?, databases[1].claims().await?]);
     let before = claims().await?;
-    let (begin, to) = (trial.client.now(), trial.federation.cluster_name(roles.standby)?);
-    let start = async || trial.run(&["move", NAME, "--to", &to, "--yes", "--no-wait"]);
-    let reported = format!("$ verbund move\n{}", until("the start of the move", start).await?);
+    let begin = trial.client.now();
+    let reported = format!("$ verbund move\n{}", start_move(trial, roles).await?);
     let first = trial.answers(roles.standby).await?;
     let moved = Instant::now();
     trial.moved = Some(moved);
@@ -70,6 +69,12 @@ pub(super) async fn planned_move(trial: &mut Trial, roles: Roles) -> Result<Outc
     let after = claims().await?;
     ensure!(before == after, "the move copied a database: the claims were {before:?}, and are {after:?}");
     Ok(Outcome { gap: trial.gap_since(begin), recovery, reported, ..Outcome::default() })
+}
+
+/// Orders a move to the standby, and returns the command's output.
+pub(super) async fn start_move(trial: &Trial, roles: Roles) -> Result<String> {
+    let to = trial.federation.cluster_name(roles.standby)?;
+    until("the start of the move", async || trial.run(&["move", NAME, "--to", &to, "--yes", "--no-wait"])).await
 }
 
 pub(super) async fn lose_standby(trial: &mut Trial, roles: Roles) -> Result<Outcome> {

@@ -7,7 +7,7 @@ use tokio::time::sleep;
 use verbund_model::resource::ReplicaState;
 
 use super::case::Outcome;
-use super::faults::{AFTERMATH, continues_alone, planned_move};
+use super::faults::{AFTERMATH, continues_alone, planned_move, start_move};
 use super::history;
 use super::trial::{Roles, Trial};
 use super::workload::NAME;
@@ -43,6 +43,32 @@ old=$(pid)
 pub(super) async fn kill_during_restart(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
     trial.database(roles.active)?.shell(KILL_NEXT).await?;
     planned_move(trial, roles).await
+}
+
+/// Lets the primary miss its demotion. The move must end nevertheless.
+pub(super) async fn lose_pod_during_move(trial: &mut Trial, roles: Roles) -> Result<Outcome> {
+    let begin = trial.client.now();
+    miss_demotion(trial, roles).await?;
+
+    until("the end of the move", async || trial.answers(roles.standby).await).await?;
+    Ok(Outcome { gap: trial.gap_since(begin), ..Outcome::default() })
+}
+
+/// Starts a planned move, and deletes the primary's pod before the operator demotes it. CloudNativePG then makes no token.
+pub(super) async fn miss_demotion(trial: &Trial, roles: Roles) -> Result<()> {
+    let database = trial.database(roles.active)?;
+    database.pause_operator(true).await?;
+
+    start_move(trial, roles).await?;
+    until("the order to demote", async || {
+        let replica = database.cluster().await?["spec"]["replica"].take();
+        ensure!(replica["primary"] != replica["self"], "{replica}");
+        Ok(())
+    })
+    .await?;
+
+    database.delete_pods(&[database.primary_pod().await?]).await?;
+    database.pause_operator(false).await
 }
 
 /// Deletes the primary's pod. The workload must stay at its site.

@@ -10,7 +10,7 @@ use verbund_model::resource::{
 use super::*;
 use crate::desired::{DesiredDatabase, Measuring};
 use crate::observed::ObservedPod;
-use crate::postgres::{Database, Sample, Seen};
+use crate::postgres::{Database, Observer, Sample, Seen};
 
 const KINDS: [&str; 3] =
     ["postgresql.cnpg.io/v1/Cluster", "postgresql.cnpg.io/v1/ScheduledBackup", "barmancloud.cnpg.io/v1/ObjectStore"];
@@ -683,6 +683,32 @@ fn receipt_of_a_planned_move_waits_until_the_log_has_the_token() {
     assert!(acts(&site.follow(DesiredRole::Stopping, 1, handed_over)).contains(&"receipt"));
     let actions = site.follow(DesiredRole::Standby, 0, log("beta", "alpha"));
     assert!(!acts(&actions).contains(&"pods") && site.pods() == ["db-0"]);
+}
+
+#[test]
+fn late_demotion_is_given_up_only_if_the_standby_has_every_row() {
+    let after = |seconds: u64, state, skips_standby: bool| {
+        let (mut site, mut observer) = (Site::primary(), Observer::default());
+        let check = json!({
+            "workload": "wohngeld", "lineage": 10, "standby": "beta", "upgrading": false,
+            "skipsStandby": skips_standby, "hasOwnWalSize": false,
+        });
+        let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
+        site.copy.database.as_mut().unwrap().measuring = Some(measuring);
+        site.follow(DesiredRole::Stopping, 1, Replication { state, ..log("alpha", "beta") });
+
+        observer.is_demotion_late(&site.copy, 0);
+        site.seen.is_demotion_late = observer.is_demotion_late(&site.copy, seconds * 1_000);
+        let actions = site.run();
+
+        let names_way_out = format!("{actions:?}").contains("verbund failover wohngeld --to beta");
+        (site.pods().len(), acts(&actions).contains(&"receipt"), names_way_out)
+    };
+
+    assert_eq!(after(59, ReplicaState::Current, false), (1, false, false));
+    assert_eq!(after(120, ReplicaState::Current, false), (0, true, false));
+    assert_eq!(after(120, ReplicaState::Current, true), (1, false, true));
+    assert_eq!(after(120, ReplicaState::Streaming, false), (1, false, true));
 }
 
 #[test]

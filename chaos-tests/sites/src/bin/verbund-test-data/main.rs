@@ -97,8 +97,9 @@ async fn run(options: &Options) -> Result<()> {
 async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) -> Result<()> {
     let mut failed = Vec::new();
     let all = if options.controls && options.only.is_empty() { &Case::PROTECTED } else { Case::value_variants() };
+    let mut cases = all.iter().filter(|case| options.only.is_empty() || options.only.contains(case)).peekable();
 
-    for &case in all.iter().filter(|case| options.only.is_empty() || options.only.contains(case)) {
+    while let Some(&case) = cases.next() {
         let is_control = options.controls && Case::PROTECTED.contains(&case);
         match repeat(case, options.runs, trial, results).await {
             Ok(()) if is_control => {
@@ -113,7 +114,10 @@ async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) 
                 failed.push(case.to_string());
             }
         }
-        trial.repair().await.with_context(|| format!("repairing the sites after {case} failed"))?;
+
+        if cases.peek().is_some() {
+            trial.repair().await.with_context(|| format!("repairing the sites after {case} failed"))?;
+        }
     }
 
     ensure!(failed.is_empty(), "these cases failed: {}", failed.join(", "));
