@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 use tokio::time::sleep;
 
 use super::case::Outcome;
-use super::faults::{AFTERMATH, waits_for_a_person};
+use super::faults::{AFTERMATH, application_ends, waits_for_a_person};
 use super::instances::miss_demotion;
 use super::trial::{Roles, Trial};
 use super::workload::NAME;
@@ -27,6 +27,8 @@ pub(super) async fn unsafe_role(trial: &mut Trial, roles: Roles) -> Result<Outco
     trial.answers(roles.standby).await?;
     trial.database(roles.standby)?.sql(&["ALTER ROLE app RESET synchronous_commit", reconnect]).await?;
 
+    // The old site acknowledges such commits until its lease ends.
+    application_ends(trial, roles.active).await?;
     let lost = give_up_old_site(trial, roles, begin).await?;
     ensure!(lost > 0, "no row is missing, so commits waited for the standby");
     ensure!(reported.contains("synchronous_commit"), "status does not warn:\n{reported}");

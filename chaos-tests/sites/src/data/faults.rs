@@ -34,13 +34,7 @@ pub(super) async fn lose_active(trial: &mut Trial, roles: Roles, loss: Loss) -> 
     sleep(AFTERMATH).await;
     let reported = trial.reported()?;
     if loss == Loss::LinkCut {
-        let old = trial.database(roles.active)?;
-        until("the end of the application at the old site", async || {
-            let pods = old.pods().await?;
-            ensure!(!pods.iter().any(|pod| pod.starts_with("web")), "{pods:?}");
-            Ok(())
-        })
-        .await?;
+        application_ends(trial, roles.active).await?;
     }
     let mended = Instant::now();
     loss.mend(&mut trial.federation, roles.active).await?;
@@ -48,6 +42,17 @@ pub(super) async fn lose_active(trial: &mut Trial, roles: Roles, loss: Loss) -> 
     // This is stricter than "after the promotion", which is seconds later.
     expect_no_rows(trial, roles.active, lost)?;
     Ok(Outcome { gap: trial.gap_since(begin), recovery, led, reported, ..Outcome::default() })
+}
+
+/// Waits until the application no longer runs at `member`.
+pub(super) async fn application_ends(trial: &Trial, member: usize) -> Result<()> {
+    let database = trial.database(member)?;
+    until("the end of the application at the old site", async || {
+        let pods = database.pods().await?;
+        ensure!(!pods.iter().any(|pod| pod.starts_with("web")), "{pods:?}");
+        Ok(())
+    })
+    .await
 }
 
 /// Moves the workload. Both sites must keep their volumes.
