@@ -61,17 +61,17 @@ impl Unconfirmed {
     #[must_use]
     pub fn text(&self, workload: &WorkloadName) -> String {
         let (cluster, epoch) = (self.cluster.to_string(), self.epoch);
-        match (&self.lost, &self.reason) {
-            (Some((site, since)), _) => {
+        match &self.lost {
+            Some((site, since)) => {
                 let (site, since) = (site.to_string(), local_of(since));
                 let command = confirmation(workload, &self.cluster, epoch);
                 t!("unconfirmed-lost", cluster = cluster, epoch = epoch, site = site, since = since, command = command)
             }
-            (None, Some(reason)) => {
-                let since = local(self.since);
-                t!("unconfirmed-reported", cluster = cluster, epoch = epoch, since = since, reason = reason.as_str())
+            None => {
+                let stopping = t!("unconfirmed-stopping", cluster = cluster, epoch = epoch, since = local(self.since));
+                let Some(reason) = &self.reason else { return stopping };
+                format!("{stopping} {}", t!("unconfirmed-reported", reason = reason.as_str()))
             }
-            (None, None) => t!("unconfirmed-stopping", cluster = cluster, epoch = epoch, since = local(self.since)),
         }
     }
 }

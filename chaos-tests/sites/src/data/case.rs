@@ -109,7 +109,7 @@ impl Case {
     /// The cases in which the active site is lost, and the workload fails over by itself.
     pub const LOSSES: [Self; 3] = [Self::LinkCut, Self::PowerOff, Self::AgentKilled];
 
-    /// The cases that lose an acknowledged row without their protection. After the last one, such a release does not recover.
+    /// The cases that lose an acknowledged row without their protection. `StandbyAhead` is last, because its control cannot be repaired.
     pub const PROTECTED: [Self; 6] = [
         Self::UnsafeRole,
         Self::BusyCheckpointer,

@@ -238,7 +238,7 @@ timings-returned = zurückgekehrt nach
 timings-sum = Nach einem Ausfall starten exklusive Fachverfahren anderswo innerhalb von Lease + Zuschlag + 2 s = { $lease } + { $margin } + 2 = { $sum } s.
 timings-unreachable = unerreichbar nach
 unconfirmed-lost = Die Kopie auf { $cluster } (Epoche { $epoch }) ist nicht als gestoppt bestätigt: Der Standort { $site } ist seit { $since } ausgefallen. Sie zählt als laufend, bis der Standort zurückkehrt und sein Agent die Quittung signiert. Weiß der Plattformbetreiber sicher, dass sie gestoppt ist, führt er aus: { $command }
-unconfirmed-reported = Die Kopie auf { $cluster } (Epoche { $epoch }) stoppt seit { $since }. Ihr Agent meldete zuletzt: { $reason }
+unconfirmed-reported = Er meldete zuletzt: { $reason }
 unconfirmed-stopping = Die Kopie auf { $cluster } (Epoche { $epoch }) stoppt seit { $since }. Ihr Agent hat die Quittung noch nicht signiert.
 waiting-fence = wartet, bis bestätigt ist, dass die Kopie auf { $cluster } gestoppt ist
 waiting-not-placeable = kein Cluster passt

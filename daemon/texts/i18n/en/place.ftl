@@ -238,7 +238,7 @@ timings-returned = returned after
 timings-sum = After a loss, exclusive workloads start elsewhere within lease + margin + 2 s = { $lease } + { $margin } + 2 = { $sum } s.
 timings-unreachable = unreachable after
 unconfirmed-lost = The copy on { $cluster } (epoch { $epoch }) is not confirmed as stopped: the site { $site } has been lost since { $since }. The copy counts as running until the site returns and its agent signs the receipt. If the Plattformbetreiber is certain that it has stopped, run: { $command }
-unconfirmed-reported = The copy on { $cluster } (epoch { $epoch }) has been stopping since { $since }. Its agent last reported: { $reason }
+unconfirmed-reported = It last reported: { $reason }
 unconfirmed-stopping = The copy on { $cluster } (epoch { $epoch }) has been stopping since { $since }. Its agent has not signed the receipt yet.
 waiting-fence = waits until the copy on { $cluster } is confirmed as stopped
 waiting-not-placeable = no cluster fits
