@@ -76,6 +76,8 @@ pub enum Case {
     WithoutRule2,
     /// Control: one write makes the lost site a replica and removes `synchronous`. The checker must find missing rows.
     WithoutRule4,
+    /// `pg_upgrade` refuses the database. Its owner applies the old image again.
+    FailedUpgrade,
     /// PostgreSQL 15 becomes 16.
     MajorUpgrade,
     /// PostgreSQL 16.9 becomes 16.14.
@@ -109,14 +111,11 @@ impl Case {
     /// The cases in which the active site is lost, and the workload fails over by itself.
     pub const LOSSES: [Self; 3] = [Self::LinkCut, Self::PowerOff, Self::AgentKilled];
 
-    /// The cases that lose an acknowledged row without their protection. `StandbyAhead` is last, because its control cannot be repaired.
-    pub const PROTECTED: [Self; 6] = [
-        Self::UnsafeRole,
-        Self::BusyCheckpointer,
-        Self::AcceptedLoss,
-        Self::LateInstance,
-        Self::LateStandby,
-        Self::StandbyAhead,
+    /// The cases that lose an acknowledged row without their protection. Each list needs a federation of its own, because the
+    /// control of its last case cannot be repaired.
+    pub const PROTECTED: [&[Self]; 2] = [
+        &[Self::LateStandby],
+        &[Self::UnsafeRole, Self::BusyCheckpointer, Self::AcceptedLoss, Self::LateInstance, Self::StandbyAhead],
     ];
 
     #[must_use]
@@ -189,8 +188,9 @@ impl Case {
             Self::LateStandby => instances::only_late_standby_left(trial, roles).await,
             Self::Backup => backups::restore_across_failover(trial, roles).await,
             Self::Cost => cost::measure(trial, roles).await,
-            Self::MajorUpgrade => upgrades::upgrade(trial, "16.9").await,
-            Self::MinorUpgrade => upgrades::upgrade(trial, "16.14").await,
+            Self::FailedUpgrade => upgrades::fail_and_go_back(trial, roles, "16.9").await,
+            Self::MajorUpgrade => upgrades::upgrade(trial, roles, "16.9").await,
+            Self::MinorUpgrade => upgrades::upgrade(trial, roles, "16.14").await,
             Self::NoOperator | Self::UnsafeSettings => refusals::unsafe_settings(trial),
             Self::WithoutRule2 => faults::without_rule_2(trial, roles).await,
             Self::WithoutRule4 => faults::without_rule_4(trial, roles).await,

@@ -76,10 +76,10 @@ impl Database {
         .await
     }
 
-    /// While the operator is paused, it does not act on changes of the `Cluster`.
+    /// While the operator is paused, it does not act on changes of the `Cluster`. Does nothing if there is no `Cluster`.
     pub(super) async fn pause_operator(&self, is_paused: bool) -> Result<()> {
-        let annotations = json!({ "cnpg.io/reconciliationLoop": is_paused.then_some("disabled") });
-        self.patch(&json!({ "metadata": { "annotations": annotations } })).await
+        let change = if is_paused { "cnpg.io/reconciliationLoop=disabled" } else { "cnpg.io/reconciliationLoop-" };
+        self.kubectl(&["annotate", "clusters.postgresql.cnpg.io", "--all", change]).await.map(drop)
     }
 
     /// While the node is cordoned, deleted pods do not return, as if their machines were lost.

@@ -133,9 +133,8 @@ pub(super) async fn standby_ahead(trial: &mut Trial, roles: Roles) -> Result<Out
 /// Lets one of three instances fall behind, and then takes the machines of the others away. Returns the name of the late one.
 async fn lose_current_instances(trial: &Trial, roles: Roles) -> Result<String> {
     let database = trial.database(roles.active)?;
-    let mut current = database.replicas().await?;
-    let late = current.split_off(1);
-    current.push(database.primary_pod().await?);
+    let mut current = [vec![database.primary_pod().await?], database.replicas().await?].concat();
+    let late = current.split_off(2);
 
     database.stop_instances(&late).await?;
     until("the operator noticing the stopped instance", async || {
@@ -147,8 +146,14 @@ async fn lose_current_instances(trial: &Trial, roles: Roles) -> Result<String> {
     trial.answers(roles.active).await?;
     sleep(AFTERMATH).await;
 
+    // The primary ends first, so that no agent sees it without a replica. The paused operator cannot replace it meanwhile.
     database.cordon(true).await?;
-    database.delete_pods(&current).await?;
+    database.pause_operator(true).await?;
+    for pod in current {
+        database.delete_pods(&[pod]).await?;
+    }
+    database.pause_operator(false).await?;
+
     database.start_instances().await?;
     late.into_iter().next().context("the database has no third instance")
 }
@@ -171,6 +176,8 @@ pub(super) async fn only_late_standby_left(trial: &mut Trial, roles: Roles) -> R
     let reported = trial.reported()?;
     standby.cordon(false).await?;
     trial.answers(roles.standby).await?;
+    trial.expect_all_rows(roles.standby).await?;
+
     Loss::AgentKilledThenCut.mend(&mut trial.federation, roles.active).await?;
     Ok(Outcome { reported, ..Outcome::default() })
 }

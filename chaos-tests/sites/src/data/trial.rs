@@ -68,7 +68,7 @@ pub struct Trial {
     /// The image with PostgreSQL.
     pub(super) image: String,
     programs: Option<DatabasePrograms>,
-    operators: Operators,
+    pub(super) operators: Operators,
 }
 
 impl Trial {
@@ -144,6 +144,12 @@ impl Trial {
             until(&format!("{instances} instances at {}", database.0.name()), async || {
                 let status = &database.cluster().await?["status"];
                 let ready = status["instances"] == instances && status["readyInstances"] == instances;
+
+                // The copy for a new instance waits for a checkpoint, which PostgreSQL spreads over up to 270 s.
+                if status["phase"] == "Creating a new replica" {
+                    database.sql(&["CHECKPOINT"]).await?;
+                }
+
                 ensure!(ready && status["phase"] == "Cluster in healthy state", "{}", status["phase"]);
                 Ok(())
             })
@@ -292,16 +298,23 @@ impl Trial {
         self.given_up.extend(rows.iter().map(|row| row.number));
     }
 
-    /// Fails unless both databases have every acknowledged row. Returns the number of these rows.
-    pub(super) async fn check(&self, roles: Roles) -> Result<usize> {
-        let rows = self.kept_rows();
-        let missing = self.missing(roles.active).await?;
+    /// Fails unless the primary, which is at `member`, has every acknowledged row.
+    pub(super) async fn expect_all_rows(&self, member: usize) -> Result<()> {
+        let missing = self.missing(member).await?;
         ensure!(
             missing.is_empty(),
             "LOST: the primary lacks {} acknowledged rows, from {:?} on",
             missing.len(),
             missing[0]
         );
+        Ok(())
+    }
+
+    /// Fails unless both databases have every acknowledged row. Returns the number of these rows.
+    pub(super) async fn check(&self, roles: Roles) -> Result<usize> {
+        let rows = self.kept_rows();
+        self.expect_all_rows(roles.active).await?;
+
         // The standby has these rows on its disk, but shows them only once it has replayed them.
         let standby = self.database(roles.standby)?;
         until("all rows at the standby", async || {
@@ -321,6 +334,10 @@ impl Trial {
         }
 
         if self.is_deployed() {
+            for member in self.members() {
+                self.database(member)?.pause_operator(false).await?;
+            }
+
             until("a standby that receives rows", async || self.release_standby()).await?;
             let roles = self.settled().await?;
             let missing = self.missing(roles.active).await?;

@@ -38,7 +38,7 @@ struct Options {
     #[arg(long, value_name = "CASE", value_delimiter = ',')]
     only: Vec<Case>,
     /// Expects the cases that protect rows to lose some. For an earlier release in `VERBUND_BIN`.
-    #[arg(long, conflicts_with = "seeds")]
+    #[arg(long, conflicts_with_all = ["seeds", "directory"])]
     controls: bool,
     /// Directory for the sites' data and logs. Its path must be short [default: a temporary directory].
     #[arg(long)]
@@ -54,6 +54,24 @@ async fn main() -> ExitCode {
 }
 
 async fn run(options: &Options) -> Result<()> {
+    let lists = if options.controls { Case::PROTECTED.to_vec() } else { vec![Case::value_variants()] };
+    let is_wanted = |case: &Case| options.only.is_empty() || options.only.contains(case);
+
+    for case in &options.only {
+        ensure!(lists.concat().contains(case), "{case} has no control; leave it out of --only");
+    }
+
+    for list in lists {
+        let cases: Vec<Case> = list.iter().copied().filter(is_wanted).collect();
+        if !cases.is_empty() {
+            run_federation(options, &cases).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Starts a federation, and runs the seeds or the cases in it.
+async fn run_federation(options: &Options, cases: &[Case]) -> Result<()> {
     let mut temporary = tempfile::Builder::new().prefix("vtd").tempdir_in("/tmp")?;
     let directory = options.directory.clone().unwrap_or_else(|| temporary.path().to_owned());
     println!("starting two clusters and three daemons in {} ...", directory.display());
@@ -69,7 +87,7 @@ async fn run(options: &Options) -> Result<()> {
         }
 
         let mut results = Results::new();
-        let ended = run_cases(options, &mut trial, &mut results).await;
+        let ended = run_cases(options, cases, &mut trial, &mut results).await;
         println!("{}", table(&results, timings == "quick").trim_end());
         ended
     };
@@ -94,20 +112,20 @@ async fn run(options: &Options) -> Result<()> {
 }
 
 /// Runs the cases. Without `--keep`, it repairs the sites after a failure, and continues with the next case.
-async fn run_cases(options: &Options, trial: &mut Trial, results: &mut Results) -> Result<()> {
+async fn run_cases(options: &Options, cases: &[Case], trial: &mut Trial, results: &mut Results) -> Result<()> {
     let mut failed = Vec::new();
-    let all = if options.controls && options.only.is_empty() { &Case::PROTECTED } else { Case::value_variants() };
-    let mut cases = all.iter().filter(|case| options.only.is_empty() || options.only.contains(case)).peekable();
+    let mut cases = cases.iter().peekable();
 
     while let Some(&case) = cases.next() {
-        let is_control = options.controls && Case::PROTECTED.contains(&case);
         match repeat(case, options.runs, trial, results).await {
-            Ok(()) if is_control => {
+            Ok(()) if options.controls => {
                 println!("FAILED: the control {case} did not lose a row");
                 failed.push(case.to_string());
             }
             Ok(()) => continue,
-            Err(error) if is_control && format!("{error:#}").contains("LOST") => println!("as expected: {error:#}"),
+            Err(error) if options.controls && format!("{error:#}").contains("LOST") => {
+                println!("as expected: {error:#}");
+            }
             Err(error) if options.keep => return Err(error),
             Err(error) => {
                 println!("FAILED: {error:#}");
