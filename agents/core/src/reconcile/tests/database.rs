@@ -662,6 +662,14 @@ fn owners_settings_come_before_the_defaults() {
 }
 
 #[test]
+fn messages_are_english_even_if_the_owner_chooses_german() {
+    let mut site = Site::primary();
+    site.write(json!({ "postgresql": { "parameters": { "lc_messages": "de_DE.UTF-8" } } }));
+
+    assert_eq!(site.spec()["postgresql"]["parameters"]["lc_messages"], "C");
+}
+
+#[test]
 fn receipt_of_a_planned_move_waits_until_the_log_has_the_token() {
     let mut site = Site::primary();
     let synchronous = site.spec()["postgresql"]["synchronous"].clone();
