@@ -18,17 +18,18 @@ use crate::operator::until;
 const OUTAGE: Duration = Duration::from_secs(60);
 /// How long a test watches whether a standby becomes current.
 const JOINING: Duration = Duration::from_secs(20);
-/// Stops the checkpointer in the middle of a checkpoint, as slow storage would. Prints its process id.
+/// Stops the checkpointer while it syncs a file, as slow storage would. Prints its process id. At other moments, it may hold a
+/// lock that stops all commits and logins.
 const STOP_CHECKPOINTER: &str = r#"
-ask() { psql -AtX -c "SELECT $1 FROM pg_stat_activity WHERE backend_type = 'checkpointer'"; }
+ask() { timeout 2 psql -AtX -c "SELECT $1 FROM pg_stat_activity WHERE backend_type = 'checkpointer'"; }
 pid=$(ask pid)
 psql -qX -c 'CREATE TABLE IF NOT EXISTS filler (number int)'
 while :; do
-  psql -qX -c 'TRUNCATE filler; INSERT INTO filler SELECT generate_series(1, 500000)'
+  psql -qX -c 'INSERT INTO filler VALUES (1)'
   psql -qX -c CHECKPOINT >/dev/null 2>&1 &
   for try in $(seq 20); do
     kill -STOP $pid
-    case $(ask wait_event) in CheckpointerMain | CheckpointWriteDelay) kill -CONT $pid ;; *) echo $pid; exit ;; esac
+    case $(ask wait_event) in DataFileSync) echo $pid; exit ;; *) kill -CONT $pid ;; esac
   done
 done"#;
 /// Takes all connections, until `psql` is killed.
@@ -198,6 +199,7 @@ pub(super) async fn busy_checkpointer(trial: &mut Trial, roles: Roles) -> Result
     })
     .await?;
     sleep(JOINING).await;
+    trial.answers(roles.active).await.context("while the checkpointer is stopped")?;
 
     let is_current = trial.replication()?.state == ReplicaState::Current;
     if is_current {
