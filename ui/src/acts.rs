@@ -6,9 +6,9 @@ use verbund_identity::directive::from_file;
 use verbund_model::resource::{Action, Admission, Proposal};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, Command, WorkloadName};
-use verbund_operations::directive::submit::hand_in_anywhere;
-use verbund_operations::drill::Report;
-use verbund_operations::{admission, directive, proposal};
+use verbund_operations::members::directive::submit::hand_in_anywhere;
+use verbund_operations::members::{admission, directive, proposal};
+use verbund_operations::workloads::drill::Report;
 use verbund_texts::{Lang, t};
 use verbund_view::report::{html, whom};
 
@@ -258,7 +258,8 @@ async fn exclude(ui: &WebUi, step: &str, form: &Input) -> Result<Done, Failure> 
             Ok(Done::File { name: format!("directive-{number}.json"), content: text.as_bytes().to_vec() })
         }
         "report" => {
-            let report = verbund_operations::directive::report::Report::of(&ui.client, form.get("hash")).await?;
+            let report =
+                verbund_operations::members::directive::report::Report::of(&ui.client, form.get("hash")).await?;
             let name = format!("{}.html", t!("page-report-file", who = whom(&report.exclusion.directive.order)));
             Ok(Done::File { name, content: html(&report.exclusion, report.view.as_ref()).into_bytes() })
         }

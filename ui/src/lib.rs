@@ -16,7 +16,7 @@ mod server;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::rc::{Rc, Weak};
+use std::sync::{Arc, Weak};
 
 use hyper::Request;
 use hyper::body::Incoming;
@@ -93,7 +93,7 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
         .await
         .map_err(|error| Failure::new(t!("ui-no-port", port = port, reason = verbund_errors::chain(&error))))?;
     let gate = Gate::new(listener.local_addr()?.port());
-    let ui = Rc::new_cyclic(|itself| WebUi {
+    let ui = Arc::new_cyclic(|itself| WebUi {
         context,
         key,
         client,
@@ -128,7 +128,7 @@ pub async fn run(client: Client, options: Options) -> Result<Exit, Failure> {
         .await
 }
 
-async fn serve(ui: &Rc<WebUi>, listener: TcpListener) -> Result<Exit, Failure> {
+async fn serve(ui: &Arc<WebUi>, listener: TcpListener) -> Result<Exit, Failure> {
     loop {
         let (stream, _) = match listener.accept().await {
             Ok(accepted) => accepted,
@@ -139,10 +139,10 @@ async fn serve(ui: &Rc<WebUi>, listener: TcpListener) -> Result<Exit, Failure> {
                 continue;
             }
         };
-        let ui = Rc::clone(ui);
+        let ui = Arc::clone(ui);
         tokio::task::spawn_local(async move {
             let service = service_fn(|request| {
-                let ui = Rc::clone(&ui);
+                let ui = Arc::clone(&ui);
                 async move { Ok::<_, Infallible>(ui.answer(request).await) }
             });
             // A browser that closes the connection is not an error.

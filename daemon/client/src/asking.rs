@@ -13,11 +13,11 @@ use verbund_api::wire::{Answers, VERBUND_ASKED, question_bytes, write_asked};
 use verbund_identity::{AskedBy, LoginRequest};
 use verbund_keys::{Signer as _, SoftwareKey};
 use verbund_model::ClusterName;
+use verbund_texts::t;
 
 use super::read::{escape, is_refused_handshake};
 use super::{ApiError, Client, Http};
 use crate::failure::Failure;
-use crate::t;
 
 /// How long a site may take. It waits for agents, and for other sites, which wait for their own agents.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(25);

@@ -4,10 +4,10 @@ use verbund_identity::{Directive, LoginRequest, add_signature, key_id};
 use verbund_keys::{Asking, Author, AwsVerifier, KeyFile, PassphraseSource, SignError, Token, TokenError};
 use verbund_model::resource::{Millis, SignedDirective};
 use verbund_model::{FederationId, KeyId};
+use verbund_texts::t;
 
 use crate::context::KeyReference;
 use crate::failure::Failure;
-use crate::t;
 
 /// Opens a key in a file or in a token. Fails if there is none, or if the passphrase or PIN is wrong.
 pub fn open_author(key: &KeyReference, passphrase: &PassphraseSource) -> Result<Author, Failure> {

@@ -3,11 +3,11 @@
 use ::http::Method;
 use verbund_model::crypto::CryptoPlan;
 use verbund_model::resource::CryptoProfile;
+use verbund_texts::t;
 
 use super::Client;
 use super::read::Read;
 use crate::failure::Failure;
-use crate::t;
 
 impl Client {
     /// Returns the nodes and keys that do not support a profile, and the ones that must be replaced first. Does not

@@ -10,12 +10,12 @@ use verbund_machine::Impact;
 use verbund_model::SiteName;
 use verbund_model::resource::{Organisation, Site};
 use verbund_model::view::Kind;
+use verbund_texts::t;
 
 use super::read::escape;
 use super::routes::Routes;
 use super::{ApiError, Client, Http, from_resource, now};
 use crate::failure::Failure;
-use crate::t;
 
 const LIVE: &str = "/v1/directives/live";
 

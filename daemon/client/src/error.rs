@@ -4,10 +4,10 @@ use verbund_api::{ProblemDocument, ProblemKind};
 use verbund_model::resource::UserRole;
 use verbund_model::view::Kind;
 use verbund_model::{Phrase, Refusal};
+use verbund_texts::t;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::t;
 
 /// The reason why a request failed.
 #[derive(Debug, thiserror::Error)]

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use verbund_api::ProblemKind;
+use verbund_texts::t;
 
 use crate::exit::Exit;
-use crate::t;
 
 /// A command's failure, as the user sees it.
 #[derive(Debug)]

@@ -3,10 +3,10 @@
 use verbund_keys::{KeyFile, KeyLabel};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Phrase, Refusal};
+use verbund_texts::t;
 
 use crate::Client;
 use crate::context::{Context, Contexts, KeyReference};
-use crate::t;
 
 impl Client {
     /// Returns a hint if a name belongs to a site, but a cluster was expected, or the other way round. Returns `None`

@@ -12,12 +12,11 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use tokio::sync::{Mutex, watch};
 use verbund_api::{PROBLEM_TYPE, ProblemDocument};
 use verbund_model::SiteName;
+use verbund_texts::{Lang, t};
 use verbund_tls::{Alpn, Dialer, LiveIdentity};
 
 use super::error::ApiError;
 use super::routes::Routes;
-use crate::i18n::{self, Lang};
-use crate::t;
 
 /// Maximum size of an answer that is read into memory, in bytes.
 const MAX_ANSWER: usize = if cfg!(test) { 1 << 20 } else { 64 << 20 };
@@ -113,7 +112,7 @@ impl Http {
             .method(method)
             .uri(format!("https://{HOST}{path}"))
             .header(ACCEPT, "application/json, */*;q=0.1");
-        let language = if i18n::lang() == Lang::De { "de, en;q=0.5" } else { "en, de;q=0.5" };
+        let language = if verbund_texts::lang() == Lang::De { "de, en;q=0.5" } else { "en, de;q=0.5" };
         request = request.header(ACCEPT_LANGUAGE, language);
         for (name, value) in headers {
             request = request.header(name, *value);

@@ -8,17 +8,16 @@ use tokio::sync::Mutex;
 use verbund_api::wire::ResourceList;
 use verbund_api::{MAX_LIMIT, VERBUND_INDEX};
 use verbund_identity::TrustDomain;
-use verbund_model::resource::API_NETWORK;
-use verbund_model::resource::{Federation, Node, NodeStanding, Site};
+use verbund_model::resource::{API_NETWORK, Federation, Node, NodeStanding, Site};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Hash, SiteName};
+use verbund_texts::t;
 use verbund_tls::Pin;
 
 use super::read::escape;
 use super::{Client, Http, Routes, from_resource, now, say};
 use crate::context::{Contexts, Learned, Needed, OtherSite};
 use crate::failure::Failure;
-use crate::t;
 
 /// The timeout for learning, which follows the user's own request.
 const TIMEOUT: Duration = Duration::from_secs(2);

@@ -35,17 +35,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{Mutex, OnceCell};
-use verbund_api::port::Consistency;
-use verbund_config::files;
-use verbund_keys::{Author, PassphraseSource};
-use verbund_model::KeyId;
-use verbund_texts::{self as i18n, t};
-
-use crate::context::Context;
-use crate::failure::Failure;
-use crate::paths::Paths;
-
 use author::known_author;
 pub use author::{open_author, sign_directive};
 pub use directives::SiteEndpoint;
@@ -56,9 +45,19 @@ pub use pending::Pending;
 pub use planning::Move;
 pub use read::{Read, escape};
 use routes::Routes;
+use tokio::sync::{Mutex, OnceCell};
 pub use typed::{from_resource, read_all};
+use verbund_api::port::Consistency;
+use verbund_config::files;
+use verbund_keys::{Author, PassphraseSource};
+use verbund_model::KeyId;
+use verbund_texts::t;
 pub use watch::Watched;
 pub use write::{Change, now};
+
+use crate::context::Context;
+use crate::failure::Failure;
+use crate::paths::Paths;
 
 /// A client for one context.
 pub struct Client {

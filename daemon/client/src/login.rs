@@ -18,13 +18,14 @@ use verbund_identity::LoginRequest;
 use verbund_keys::{SoftwareKey, csr_for_leaf};
 use verbund_model::Algorithm;
 use verbund_model::resource::Millis;
+use verbund_texts::t;
 use verbund_tls::LiveIdentity;
 use zeroize::Zeroizing;
 
 use super::read::{is_refused_certificate, is_refused_handshake};
 use super::{ApiError, Client, Http};
 use crate::failure::Failure;
-use crate::{files, t};
+use crate::files;
 
 /// The minimum remaining lifetime of a certificate that is still used, in milliseconds.
 const LEAST_LIFE: Millis = 60_000;

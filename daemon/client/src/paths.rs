@@ -2,8 +2,9 @@
 
 use std::path::PathBuf;
 
+use verbund_texts::t;
+
 use crate::failure::Failure;
-use crate::t;
 
 /// The directories of one user.
 #[derive(Clone, Debug, PartialEq, Eq)]

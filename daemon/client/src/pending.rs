@@ -6,9 +6,10 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use verbund_identity::Envelope;
 use verbund_model::FederationId;
+use verbund_texts::t;
 
 use crate::failure::Failure;
-use crate::{files, t};
+use crate::files;
 
 /// Maximum size of the file in bytes.
 const MAX_FILE: u64 = 1 << 20;

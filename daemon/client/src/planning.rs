@@ -9,12 +9,12 @@ use verbund_machine::planner::{Report, SiteLoss};
 use verbund_model::resource::{Placement, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
+use verbund_texts::t;
 
 use super::read::{Read, escape};
 use super::{ApiError, Client};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::t;
 
 /// A move that a user can request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

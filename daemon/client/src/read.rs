@@ -13,11 +13,11 @@ use verbund_api::{MAX_LIMIT, ProblemKind, Status, VERBUND_AGE_MS, VERBUND_DIRECT
 use verbund_identity::Head;
 use verbund_model::SiteName;
 use verbund_model::view::{Kind, Resource};
+use verbund_texts::t;
 
 use super::routes::Routes;
 use super::{ApiError, Client, EXPLAIN_DELAY_AFTER, Http, now};
 use crate::failure::Failure;
-use crate::t;
 
 /// This many resources always fit into one answer, because each was signed in an envelope of at most 256 KiB.
 const SAFE_LIMIT: usize = 100;

@@ -8,11 +8,11 @@ use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_model::SiteName;
 use verbund_model::resource::Millis;
+use verbund_texts::t;
 use verbund_tls::{Address, AttemptError, DialError, PeerConnection, Pin, Pinned, TrustError};
 
 use super::error::ApiError;
 use crate::context::Context;
-use crate::t;
 
 /// How long to wait for a connection to one site before the next one is tried at the same time.
 const HEAD_START: Duration = Duration::from_secs(1);

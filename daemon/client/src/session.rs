@@ -5,10 +5,9 @@ use std::io::{self, Read as _, Seek as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
+use verbund_config::files;
 use verbund_model::resource::Millis;
 use verbund_model::{FederationId, KeyId};
-
-use verbund_config::files;
 
 /// Minimum remaining life of a session for new statements, in milliseconds. A statement is valid for at most fifteen
 /// minutes.

@@ -5,6 +5,7 @@ mod site;
 use std::time::Duration;
 
 use serde_json::json;
+use site::{Answer, Site};
 use verbund_api::ProblemKind;
 use verbund_identity::{Authentication, Envelope, SignatureVerifier as _, Statement};
 use verbund_keys::{AwsVerifier, PassphraseSource};
@@ -14,7 +15,6 @@ use verbund_model::{Accepted, Command, Document, Hash, Refusal};
 
 use super::*;
 use crate::exit::Exit;
-use site::{Answer, Site};
 
 fn entry(name: &str) -> Command {
     Command::ApplyCatalogueEntry {

@@ -2,10 +2,10 @@
 
 use serde_json::json;
 use verbund_model::view::{Kind, Resource};
+use verbund_texts::t;
 
 use super::Client;
 use crate::failure::Failure;
-use crate::t;
 
 /// Reads all resources of a kind as a type of the model.
 pub async fn read_all<T: serde::de::DeserializeOwned>(client: &Client, kind: Kind) -> Result<Vec<T>, Failure> {

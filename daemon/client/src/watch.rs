@@ -9,12 +9,12 @@ use verbund_api::port::Consistency;
 use verbund_api::wire::Bookmark;
 use verbund_api::{ProblemDocument, ProblemKind};
 use verbund_model::view::{Event, Kind, Resource};
+use verbund_texts::t;
 
 use super::read::escape;
 use super::sse::{SseEvent, SseParser};
 use super::{ApiError, Client};
 use crate::failure::Failure;
-use crate::t;
 
 /// An item that a watch reports.
 #[derive(Clone, Debug)]

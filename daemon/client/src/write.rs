@@ -14,12 +14,12 @@ use verbund_keys::Author;
 use verbund_model::resource::Millis;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, Outcome, Phrase, Refusal};
+use verbund_texts::t;
 
 use super::session::{Reserved, Session, SessionFile};
 use super::{ApiError, Client, Http, Pending};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::t;
 
 /// How long a statement is valid, in milliseconds. The log accepts at most fifteen minutes by its own clock, which may
 /// differ from ours.

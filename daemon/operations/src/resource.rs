@@ -1,17 +1,16 @@
 //! Finds resources of any kind by the beginning of their names, and deletes them.
 
 use verbund_api::ProblemKind;
+use verbund_client::Client;
+use verbund_client::failure::Failure;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::Action;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Command, OrgName, UserId};
+use verbund_texts::{listed, t};
 
-use crate::client::Client;
-use crate::failure::Failure;
-use crate::prefix::HashPrefix;
-use crate::t;
-use crate::values::{deletable, user_role};
-use verbund_texts::listed;
+use crate::documents::prefix::HashPrefix;
+use crate::documents::values::{deletable, user_role};
 
 /// Returns the only resource of a kind whose name, a digest, begins with `prefix`.
 pub async fn by_prefix(client: &Client, kind: Kind, prefix: &HashPrefix) -> Result<Resource, Failure> {
@@ -142,7 +141,7 @@ mod tests {
         for kind in Kind::ALL {
             let refused = deletion(*kind, "x").err().map(|failure| failure.problem().to_owned());
             let impossible = refused == Some(t!("delete-not-possible", kind = kind.plural()));
-            assert_ne!(crate::values::is_deletable(*kind), impossible, "{kind:?}");
+            assert_ne!(crate::documents::values::is_deletable(*kind), impossible, "{kind:?}");
         }
     }
 }

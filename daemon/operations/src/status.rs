@@ -6,23 +6,20 @@ mod sites;
 mod standbys;
 mod waiting;
 
-use serde::Serialize;
-use verbund_api::status::{NO_LEASE, Notice, Role, SiteStatus};
-use verbund_api::{Status, size};
-use verbund_model::view::Kind;
-use verbund_model::{KeyId, Phrase, SiteName};
-
-use super::lists::Lists;
-use crate::exit::Exit;
-use crate::i18n::{self, Lang};
-use crate::t;
-use verbund_errors::phrase;
-use verbund_texts::{age, local};
-
 pub use placings::issues as issues_of_placings;
+use serde::Serialize;
 pub use standbys::gaps as standby_gaps;
 pub use verbund_api::silence::{HEARD_MS, SILENT_MS};
+use verbund_api::status::{NO_LEASE, Notice, Role, SiteStatus};
+use verbund_api::{Status, size};
+use verbund_client::exit::Exit;
+use verbund_errors::phrase;
+use verbund_model::view::Kind;
+use verbund_model::{KeyId, Phrase, SiteName};
+use verbund_texts::{Lang, age, local, t};
 pub use waiting::{Waiting, Waits, format_of};
+
+use crate::cache::lists::Lists;
 
 /// A certificate that is valid for less than this should already have been renewed.
 const CERTIFICATE_MS: u64 = 60 * 60 * 1000;
@@ -185,7 +182,7 @@ pub fn to_prove(status: &Status, own: Option<KeyId>) -> Option<StatusIssue> {
 /// Returns everything that needs attention, the worst first.
 #[must_use]
 pub fn judge(status: &Status, elsewhere: &[Elsewhere], placings: Vec<StatusIssue>) -> Vec<StatusIssue> {
-    let mut issues = issues(status, crate::client::now());
+    let mut issues = issues(status, verbund_client::now());
     issues.extend(elsewhere.iter().map(Elsewhere::issue));
     // A node without a state knows no placements, and what an excluded site knows is outdated.
     if status.applied > 0 && !is_excluded(status) {
@@ -207,7 +204,7 @@ pub fn verdict(issues: &[StatusIssue]) -> Exit {
 }
 
 fn text(notice: &Notice) -> &str {
-    match i18n::lang() {
+    match verbund_texts::lang() {
         Lang::De => &notice.message.de,
         Lang::En => &notice.message.en,
     }
@@ -323,8 +320,7 @@ pub fn example() -> Status {
 
 #[cfg(test)]
 mod tests {
-    use super::example as status;
-    use super::*;
+    use super::{example as status, *};
 
     fn judged(status: &Status) -> Exit {
         verdict(&issues(status, 1_000_000))
@@ -420,8 +416,8 @@ mod tests {
     fn notices_are_translated_completely() {
         let message = verbund_texts::Localised::new("Die Uhr geht vor", "the clock is ahead");
         let told = Notice { name: "clock-ahead".to_owned(), since: 1, subject: Some("node 0.3".to_owned()), message };
-        assert!(i18n::within(Lang::De, || notice(&told)).contains("clock-ahead Knoten 0.3: "));
-        assert!(i18n::within(Lang::En, || notice(&told)).contains("clock-ahead node 0.3: "));
+        assert!(verbund_texts::within(Lang::De, || notice(&told)).contains("clock-ahead Knoten 0.3: "));
+        assert!(verbund_texts::within(Lang::En, || notice(&told)).contains("clock-ahead node 0.3: "));
     }
 
     #[test]

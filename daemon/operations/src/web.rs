@@ -6,11 +6,10 @@ use std::path::PathBuf;
 
 use reqwest::{Request, Response, Url};
 use rustls::RootCertStore;
+use verbund_client::failure::Failure;
 use verbund_model::HostName;
+use verbund_texts::t;
 use verbund_tls::{Proxy, ProxyAuth};
-
-use crate::failure::Failure;
-use crate::t;
 
 /// Returns the settings of a proxy. Fails if its address or one of the exceptions has the wrong form.
 pub fn proxy(address: &str, credentials: Option<PathBuf>, except: &[String]) -> Result<Proxy, Failure> {

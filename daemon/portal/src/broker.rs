@@ -13,10 +13,11 @@ use verbund_identity::sha256;
 use verbund_model::Hash;
 use verbund_model::catalogue::{OrderName, OrderState, OrderStep};
 use verbund_model::view::Kind;
-use verbund_operations::order::customer::OrderSpec;
-use verbund_operations::order::key::OrderKeys;
-use verbund_operations::order::request::OrderRequest;
-use verbund_operations::order::{self, Found};
+use verbund_operations::services::order;
+use verbund_operations::services::order::Found;
+use verbund_operations::services::order::customer::OrderSpec;
+use verbund_operations::services::order::key::OrderKeys;
+use verbund_operations::services::order::request::OrderRequest;
 use verbund_texts::t;
 
 use crate::exchange::{Call, Reply, not_found};
@@ -177,7 +178,8 @@ impl<'a> Instance<'a> {
         // The version stays, unless the plan changes. Then it is the one whose prices the catalog shows.
         if let Some(id) = body.plan_id.filter(|id| *id != catalog::id(self.call, &spec.entry, Some(&spec.plan))) {
             let (_, version, plan) = catalog::find(self.call, &body.service_id, &id)?;
-            let (_, offer) = verbund_operations::catalogue::offer(client, &spec.entry, Some(&version)).await?;
+            let (_, offer) =
+                verbund_operations::services::catalogue::offer(client, &spec.entry, Some(&version)).await?;
             spec.request
                 .parameters
                 .retain(|name, _| offer.plan(&plan).is_some_and(|plan| plan.parameters.properties.contains_key(name)));

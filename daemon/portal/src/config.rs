@@ -10,8 +10,9 @@ use serde::Deserialize;
 use verbund_client::failure::Failure;
 use verbund_model::resource::Network;
 use verbund_model::view::Kind;
+use verbund_operations::documents::document;
 use verbund_operations::web::{self, WebClient};
-use verbund_operations::{apply, document};
+use verbund_operations::workloads::apply;
 use verbund_texts::t;
 
 /// Maximum size of a file that the configuration names, in bytes.

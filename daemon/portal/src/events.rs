@@ -9,7 +9,7 @@ mod template;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ use verbund_identity::sha256;
 use verbund_model::catalogue::MonthlyStatement;
 use verbund_model::resource::Millis;
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::order::{Found, key};
+use verbund_operations::services::order::{Found, key};
 use verbund_texts::{millis_of, t, utc};
 
 use self::receiver::{Outcome, Receiver};
@@ -36,7 +36,7 @@ use crate::{Portal, api, log};
 type Subject = (Kind, String);
 
 pub struct Subscription {
-    pub caller: Rc<Caller>,
+    pub caller: Arc<Caller>,
     /// Its key in the store. A new URL gets all resources again.
     id: String,
     started: Millis,
@@ -56,7 +56,7 @@ impl Subscription {
     pub fn new(
         settings: &EventConfig,
         config: &PortalConfig,
-        callers: &BTreeMap<String, Rc<Caller>>,
+        callers: &BTreeMap<String, Arc<Caller>>,
         store: &Store,
     ) -> Result<Self, Failure> {
         let unknown = || Failure::new(t!("portal-unknown-client", client = settings.client.as_str()));
@@ -70,7 +70,7 @@ impl Subscription {
             return Err(Failure::new(t!("portal-reference-form")));
         }
         Ok(Self {
-            caller: Rc::clone(callers.get(&settings.client).ok_or_else(unknown)?),
+            caller: Arc::clone(callers.get(&settings.client).ok_or_else(unknown)?),
             started: store.started(&id, now())?,
             id,
             kinds: settings.kinds.iter().map(|kind| Kind::from(*kind)).collect(),

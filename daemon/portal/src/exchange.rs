@@ -1,6 +1,6 @@
 //! A request of a known client, and the answer to it.
 
-use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use http::header::{CACHE_CONTROL, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS};
@@ -20,7 +20,8 @@ use verbund_model::catalogue::{Offer, OfferVersion, OrderName, ServiceOrder};
 use verbund_model::document::Strict;
 use verbund_model::resource::Network;
 use verbund_model::view::Kind;
-use verbund_operations::{catalogue, document};
+use verbund_operations::documents::document;
+use verbund_operations::services::catalogue;
 use verbund_texts::t;
 
 use crate::gate::Caller;
@@ -34,7 +35,7 @@ pub const JSON: &str = "application/json";
 
 pub struct Call<'a> {
     pub portal: &'a Portal,
-    pub caller: Rc<Caller>,
+    pub caller: Arc<Caller>,
     pub head: Parts,
     network: Network,
     body: Bytes,
@@ -43,7 +44,7 @@ pub struct Call<'a> {
 impl<'a> Call<'a> {
     pub async fn read(
         portal: &'a Portal,
-        caller: Rc<Caller>,
+        caller: Arc<Caller>,
         network: Network,
         request: Request<Incoming>,
     ) -> Result<Self, Failure> {

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
-use std::rc::Rc;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use aws_lc_rs::constant_time::verify_slices_are_equal;
@@ -17,8 +17,9 @@ use verbund_client::failure::Failure;
 use verbund_identity::sha256;
 use verbund_model::view::Kind;
 use verbund_model::{Hash, OrgName};
-use verbund_operations::lists::Lists as _;
-use verbund_operations::order::key::{self, OrderKeys};
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::services::order::key;
+use verbund_operations::services::order::key::OrderKeys;
 use verbund_texts::t;
 
 use crate::config::ClientConfig;
@@ -78,7 +79,7 @@ pub fn login(headers: &HeaderMap) -> Option<(String, String)> {
 }
 
 /// Returns the client whose name and password a request has. Fails if it has sent too many requests.
-pub fn admit(callers: &BTreeMap<String, Rc<Caller>>, headers: &HeaderMap) -> Result<Rc<Caller>, Failure> {
+pub fn admit(callers: &BTreeMap<String, Arc<Caller>>, headers: &HeaderMap) -> Result<Arc<Caller>, Failure> {
     let known = || {
         let (name, password) = login(headers)?;
         let given = sha256(password.as_bytes());
@@ -86,7 +87,7 @@ pub fn admit(callers: &BTreeMap<String, Rc<Caller>>, headers: &HeaderMap) -> Res
     };
     let caller = known().ok_or_else(|| Failure::new(t!("portal-login")).of_kind(ProblemKind::Unauthenticated))?;
     if caller.rate.allows(Instant::now()) {
-        return Ok(Rc::clone(caller));
+        return Ok(Arc::clone(caller));
     }
     Err(Failure::new(t!("portal-rate")).of_kind(ProblemKind::TooManyRequests))
 }

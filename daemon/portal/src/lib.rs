@@ -4,7 +4,7 @@
 //! It faces customers, so it runs apart from the daemon and has no key of a site. Each of its clients acts as an ordinary
 //! user, whose rights the log checks.
 //!
-//! **Never in this crate**: a rule about orders. Those are in the log, and in `verbund_operations::order`.
+//! **Never in this crate**: a rule about orders. Those are in the log, and in `verbund_operations::services::order`.
 
 mod api;
 mod broker;
@@ -18,15 +18,15 @@ mod listen;
 mod store;
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::{LocalSet, spawn_local};
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now, say};
 use verbund_model::view::Kind;
-use verbund_operations::catalogue::facts;
-use verbund_operations::mirror::Mirror;
+use verbund_operations::cache::mirror::Mirror;
+use verbund_operations::services::catalogue::facts;
 use verbund_texts::t;
 
 pub use crate::config::PortalConfig;
@@ -38,7 +38,7 @@ use crate::store::Store;
 
 struct Portal {
     /// The clients, by the name with which they log in.
-    callers: BTreeMap<String, Rc<Caller>>,
+    callers: BTreeMap<String, Arc<Caller>>,
     /// For events, and for what is only shown beside a resource. Every member may read all of it.
     mirror: Mirror,
     store: Store,
@@ -51,9 +51,9 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
     for (name, settings) in &config.clients {
         let caller = Caller::new(name, settings, config.rate, client_of(&settings.context)?).await;
         let caller = caller.map_err(|failure| failure.and_remedy(&t!("portal-of-client", client = name.as_str())))?;
-        callers.insert(name.clone(), Rc::new(caller));
+        callers.insert(name.clone(), Arc::new(caller));
     }
-    let federation = |caller: &Rc<Caller>| caller.client.context().federation;
+    let federation = |caller: &Arc<Caller>| caller.client.context().federation;
     if callers.values().map(federation).min() != callers.values().map(federation).max() {
         return Err(Failure::new(t!("portal-federations")));
     }
@@ -64,11 +64,11 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
     for settings in &config.listen {
         listeners.push(Listener::bind(settings, &config).await?);
     }
-    let portal = Rc::new(Portal { callers, mirror: Mirror::default(), store, subscriptions });
+    let portal = Arc::new(Portal { callers, mirror: Mirror::default(), store, subscriptions });
     let mut terminated = signal(SignalKind::terminate())?;
     let serving = async {
         for at in 0..portal.subscriptions.len() {
-            let portal = Rc::clone(&portal);
+            let portal = Arc::clone(&portal);
             spawn_local(async move { portal.subscriptions[at].send(&portal).await });
         }
         // Without the mirror, answers would lack parts.

@@ -1,7 +1,6 @@
 //! Accepts connections, and hands each request to the interface that its path names.
 
 use std::convert::Infallible;
-use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -53,7 +52,7 @@ impl Listener {
         Ok(Self { socket, tls, network: settings.network })
     }
 
-    pub async fn serve(self, portal: &Rc<Portal>) {
+    pub async fn serve(self, portal: &Arc<Portal>) {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
         let url = self.socket.local_addr().map(|address| format!("{scheme}://{address}")).unwrap_or_default();
         log(&t!("portal-listening", url = url, network = self.network.as_str()));
@@ -68,7 +67,7 @@ impl Listener {
                     continue;
                 }
             };
-            let (portal, tls, network) = (Rc::clone(portal), self.tls.clone(), self.network);
+            let (portal, tls, network) = (Arc::clone(portal), self.tls.clone(), self.network);
             tokio::task::spawn_local(async move {
                 match tls {
                     None => converse(&portal, network, stream).await,

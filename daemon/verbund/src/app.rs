@@ -2,22 +2,22 @@
 
 use std::cell::RefCell;
 use std::io::{self, BufRead as _, IsTerminal as _, Read as _, Write as _};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_api::port::Consistency;
+use verbund_client::context::{Context, Contexts};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::paths::Paths;
+use verbund_client::{Change, Client, Settings};
 use verbund_keys::PassphraseSource;
 use verbund_model::Accepted;
 use verbund_operations::changes::outcome;
-use verbund_operations::passphrases::Passphrases;
+use verbund_site::passphrases::Passphrases;
+use verbund_texts::t;
 
 use crate::cli::{self, Global};
-use crate::client::{Change, Client, Settings};
-use crate::context::{Context, Contexts};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::Output;
-use crate::paths::Paths;
-use crate::t;
 
 /// Maximum length of a typed or pasted line, in bytes.
 const MAX_LINE: u64 = 64 * 1024;
@@ -28,7 +28,7 @@ pub struct App {
     pub output: Output,
     /// True if the command line names the source of passphrases. False if a variable does.
     source_said: bool,
-    used: RefCell<Option<Rc<Client>>>,
+    used: RefCell<Option<Arc<Client>>>,
 }
 
 impl App {
@@ -51,10 +51,10 @@ impl App {
     }
 
     /// Returns a client of the chosen context.
-    pub fn client(&self) -> Result<Rc<Client>, Failure> {
+    pub fn client(&self) -> Result<Arc<Client>, Failure> {
         let (name, context) = self.context()?;
-        let client = Rc::new(self.client_of(&name, context, self.paths()?));
-        self.used.replace(Some(Rc::clone(&client)));
+        let client = Arc::new(self.client_of(&name, context, self.paths()?));
+        self.used.replace(Some(Arc::clone(&client)));
         Ok(client)
     }
 

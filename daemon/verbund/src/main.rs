@@ -4,21 +4,16 @@ mod app;
 mod cli;
 mod cmd;
 mod errors;
-mod i18n;
 mod output;
 
 use std::process::ExitCode;
 
 use clap::FromArgMatches as _;
-use verbund_client::{self as client, context, exit, failure, paths};
-use verbund_config::files;
-use verbund_operations::audit;
-use verbund_texts::t;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_texts::{Lang, t};
 
 use crate::cli::{Cli, Command};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::i18n::Lang;
 
 /// With many clients, a daemon handles a fifth more writes with it than with the allocator of glibc.
 #[global_allocator]
@@ -30,7 +25,7 @@ fn main() -> ExitCode {
     if let Some(rest) = cmd::called_as_guard(&arguments) {
         return verbund_guard::cli::main(rest);
     }
-    i18n::init(Lang::choose(&arguments, |name| std::env::var(name).ok()));
+    verbund_texts::init(Lang::choose(&arguments, |name| std::env::var(name).ok()));
     verbund_keys::ask_with(verbund_errors::question);
     verbund_errors::also(errors::of);
     // If a shell asks for completions, the program prints them and exits here.
@@ -81,7 +76,7 @@ fn runtime(cli: &Cli) -> Result<tokio::runtime::Runtime, Failure> {
 /// Prints help, the version, or what is wrong with the command line.
 fn usage(error: &clap::Error, arguments: &[std::ffi::OsString]) -> ExitCode {
     match cli::explain(error, arguments) {
-        Some(text) => client::say(&text),
+        Some(text) => verbund_client::say(&text),
         // If this fails, the failure cannot be reported either.
         None => drop(error.print()),
     }

@@ -1,7 +1,8 @@
 //! Tables about a cluster.
 
 use verbund_model::resource::{Amounts, Cluster, ClusterStanding, Lease};
-use verbund_operations::silence::{self, Silences};
+use verbund_operations::workloads::silence;
+use verbund_operations::workloads::silence::Silences;
 use verbund_texts::{age, t};
 
 use crate::Table;

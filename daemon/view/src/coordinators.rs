@@ -6,8 +6,8 @@ use verbund_identity::key_id;
 use verbund_model::resource::{CoordinatorLife, CoordinatorSet, Millis};
 use verbund_model::view::Resource;
 use verbund_model::{KeyId, PublicKey};
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::fingerprint::fingerprint;
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::fingerprint::fingerprint;
 use verbund_texts::{local, t};
 
 use crate::{Cell, Table, Tone};

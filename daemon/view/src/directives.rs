@@ -10,10 +10,10 @@ use verbund_machine::{Impact, Moved, Quorum};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{Absence, AbsentNode, Recovery, SignedDirective, Waiting};
 use verbund_model::{OrgName, SiteName, UserId};
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive::act;
-use verbund_operations::exclusion::Unchanged;
-use verbund_operations::placing;
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive::act;
+use verbund_operations::members::exclusion::Unchanged;
+use verbund_operations::workloads::placing;
 use verbund_texts::{groups, listed, local, t};
 
 use crate::Table;
@@ -244,7 +244,7 @@ mod tests {
     use serde_json::{Value, json};
     use verbund_model::resource::{Der, DirectiveSignature, Order};
     use verbund_model::{Hash, KeyId};
-    use verbund_operations::directive::parse;
+    use verbund_operations::members::directive::parse;
 
     use super::*;
 

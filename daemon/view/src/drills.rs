@@ -1,6 +1,6 @@
 //! The result of a drill.
 
-use verbund_operations::drill::Report;
+use verbund_operations::workloads::drill::Report;
 use verbund_texts::{local_of, t};
 
 use crate::Table;

@@ -1,15 +1,15 @@
 //! Statements as CSV in the format FOCUS 1.2, which tools for cloud costs read. It is the same in every language.
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_model::OrgName;
 use verbund_model::catalogue::{Category, Decimal, MonthlyStatement, Offer, StatementLine, Unit};
 use verbund_model::resource::{Millis, Organisation};
 use verbund_model::view::Kind;
-use verbund_operations::catalogue;
-use verbund_operations::lists::Lists;
+use verbund_operations::cache::lists::Lists;
+use verbund_operations::services::catalogue;
 
 use crate::sheet::as_text;
 
@@ -19,7 +19,7 @@ struct Charge<'a> {
     line: &'a StatementLine,
     /// `None` if the version is no longer kept.
     offer: Option<&'a Offer>,
-    organisations: &'a [Rc<Organisation>],
+    organisations: &'a [Arc<Organisation>],
 }
 
 type Column = (&'static str, fn(&Charge<'_>) -> String);
@@ -132,7 +132,7 @@ async fn offer(
     lists: &impl Lists,
     statement: &MonthlyStatement,
     line: &StatementLine,
-) -> Result<Option<Rc<Offer>>, Failure> {
+) -> Result<Option<Arc<Offer>>, Failure> {
     for version in [Some(&line.version), None] {
         match catalogue::offer(lists, &statement.entry, version).await {
             Ok((_, offer)) => return Ok(Some(offer)),

@@ -8,10 +8,10 @@ use verbund_client::from_resource;
 use verbund_model::catalogue::Decimal;
 use verbund_model::resource::{Action, Address, CopyRole, KeyOwner, Order, PlacedCopy, Waiting};
 use verbund_model::view::{Kind, Metadata, Resource};
-use verbund_operations::catalogue::Entry;
-use verbund_operations::proposal::act;
-use verbund_operations::silence::{self, Silences};
-use verbund_operations::{database, placing};
+use verbund_operations::members::proposal::act;
+use verbund_operations::services::catalogue::Entry;
+use verbund_operations::workloads::silence::Silences;
+use verbund_operations::workloads::{database, placing, silence};
 use verbund_texts::{listed, local_of, t};
 
 use crate::{Cell, Table, numbers};
@@ -144,7 +144,7 @@ fn copies(placement: &Resource) -> String {
 fn directive_order(directive: &Resource) -> String {
     let ordered = order(&directive.spec["order"]);
     match directive.status["recorded"].as_bool() {
-        Some(false) => format!("{ordered} ({})", verbund_operations::directive::state(false)),
+        Some(false) => format!("{ordered} ({})", verbund_operations::members::directive::state(false)),
         _ => ordered,
     }
 }

@@ -1,8 +1,8 @@
 //! A service in the catalogue, with the attributes of the Rahmenwerk (5.4).
 
 use verbund_model::catalogue::{Approval, Category, LifeCycle, Offer, OrderTerms};
-use verbund_operations::catalogue::facts::Facts;
-use verbund_operations::order::request::allowed_values;
+use verbund_operations::services::catalogue::facts::Facts;
+use verbund_operations::services::order::request::allowed_values;
 use verbund_texts::{listed, local_of, t};
 
 use crate::{Table, numbers, terms};

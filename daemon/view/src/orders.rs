@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 use verbund_model::catalogue::{MonthlyStatement, OrderState, ServiceOrder};
-use verbund_operations::order::request::OrderRequest;
-use verbund_operations::order::state_word;
+use verbund_operations::services::order::request::OrderRequest;
+use verbund_operations::services::order::state_word;
 use verbund_texts::{age, listed, local, t};
 
 use crate::{Table, numbers};

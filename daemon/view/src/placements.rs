@@ -1,8 +1,8 @@
 //! Tables of placements.
 
 use verbund_model::resource::{CopyRole, PlacedCopy, Placement};
-use verbund_operations::placing::{role, state};
-use verbund_operations::silence::Silences;
+use verbund_operations::workloads::placing::{role, state};
+use verbund_operations::workloads::silence::Silences;
 use verbund_texts::{local, t};
 
 use crate::{Cell, Table, Tone};
@@ -57,7 +57,7 @@ pub fn difference(before: Option<&Placement>, after: &Placement) -> Table {
 #[cfg(test)]
 mod tests {
     use serde_json::json;
-    use verbund_operations::placing::line;
+    use verbund_operations::workloads::placing::line;
 
     use super::*;
 

@@ -5,9 +5,9 @@ use verbund_identity::key_id;
 use verbund_join::counted;
 use verbund_model::resource::{Action, Federation, Proposal};
 use verbund_model::view::Resource;
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive;
-use verbund_operations::proposal::{act, tally};
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive;
+use verbund_operations::members::proposal::{act, tally};
 use verbund_texts::t;
 
 use crate::{Table, directives};
@@ -53,15 +53,16 @@ pub fn facts(
 pub fn details(federation: &Federation, names: &CoordinatorNames, proposal: &Proposal) -> Result<String, Failure> {
     let current = federation.coordinators.version == proposal.coordinator_set_version;
     Ok(match &proposal.action {
-        Action::SetPolicy { document, .. } => verbund_operations::yaml::text(document)?,
+        Action::SetPolicy { document, .. } => verbund_operations::documents::yaml::text(document)?,
         Action::IssueDirective { directive } => directives::directive(&directive::parse(directive)?, directive, names),
         // Once the proposal is done, the current set no longer shows what it changed.
         Action::SetCoordinators { keys, threshold } if current && !proposal.done => {
             crate::coordinators::compare(&federation.coordinators, names, keys, *threshold)
         }
-        Action::SetCoordinators { keys, .. } => {
-            keys.iter().map(|key| format!("  {}\n", verbund_operations::fingerprint::fingerprint(key))).collect()
-        }
+        Action::SetCoordinators { keys, .. } => keys
+            .iter()
+            .map(|key| format!("  {}\n", verbund_operations::members::fingerprint::fingerprint(key)))
+            .collect(),
         _ => String::new(),
     })
 }

@@ -13,8 +13,9 @@ use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{Millis, Order};
 use verbund_operations::audit::exclusion::{Done, Exclusion, Matter, What};
 use verbund_operations::audit::listing::Author;
-use verbund_operations::exclusion::Unchanged;
-use verbund_operations::{directive, placing};
+use verbund_operations::members::directive;
+use verbund_operations::members::exclusion::Unchanged;
+use verbund_operations::workloads::placing;
 use verbund_texts::{groups, listed, local, t};
 
 use crate::{clean_text, directives};

@@ -1,7 +1,7 @@
 //! The sites for which a secret is sealed.
 
 use verbund_identity::key_id;
-use verbund_operations::secret::recipients::Recipients;
+use verbund_operations::workloads::secret::recipients::Recipients;
 use verbund_texts::{groups, t};
 
 use crate::Table;

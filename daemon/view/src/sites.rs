@@ -2,7 +2,7 @@
 
 use verbund_client::failure::Failure;
 use verbund_model::resource::Admission;
-use verbund_operations::fingerprint::{Fingerprint, of_request};
+use verbund_operations::members::fingerprint::{Fingerprint, of_request};
 use verbund_texts::{groups, t};
 
 use crate::Table;

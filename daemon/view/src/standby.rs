@@ -1,6 +1,6 @@
 //! The checks of a workload's standby.
 
-use verbund_operations::standby::{Readiness, State};
+use verbund_operations::workloads::standby::{Readiness, State};
 
 use crate::{Cell, Table, Tone};
 

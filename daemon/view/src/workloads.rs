@@ -1,7 +1,7 @@
 //! Tables about a workload.
 
 use verbund_model::resource::{FailoverAuthority, Mode, Placement, Workload};
-use verbund_operations::placing;
+use verbund_operations::workloads::placing;
 use verbund_texts::{listed, t, word};
 
 use crate::Table;

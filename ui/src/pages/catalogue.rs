@@ -1,7 +1,7 @@
 //! The catalogue of services: search, filters, and a page for each entry.
 
 use std::collections::BTreeSet;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use serde_json::Value;
 use verbund_client::failure::Failure;
@@ -10,9 +10,9 @@ use verbund_model::OrgName;
 use verbund_model::catalogue::{LifeCycle, Offer};
 use verbund_model::resource::{Organisation, UserRole};
 use verbund_model::view::Kind;
-use verbund_operations::catalogue::Entry;
-use verbund_operations::catalogue::facts::Known;
-use verbund_operations::yaml::text as yaml;
+use verbund_operations::documents::yaml::text as yaml;
+use verbund_operations::services::catalogue::Entry;
+use verbund_operations::services::catalogue::facts::Known;
 use verbund_texts::{local_of, t};
 use verbund_view::{offers, terms};
 
@@ -42,7 +42,7 @@ fn former_members(ui: &WebUi) -> BTreeSet<OrgName> {
 
 /// The entries that members offer, by title and with drafts last.
 struct Shelf {
-    entries: Vec<Rc<Entry>>,
+    entries: Vec<Arc<Entry>>,
     /// The values that they have for each filter.
     values: [BTreeSet<String>; FILTERS.len()],
 }
@@ -76,7 +76,7 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
             && filters.iter().all(|(wanted, value)| value(entry) == *wanted)
     });
     let (count, from) = (all.len(), search::first_row(input));
-    let row = |entry: &&Rc<Entry>| {
+    let row = |entry: &&Arc<Entry>| {
         let state =
             entry.offer.as_ref().map_or_else(|| t!("page-draft"), |offer| offers::life_cycle(offer.life_cycle(now())));
         vec![

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_agent_kube::Connection;
 use verbund_client::failure::Failure;
@@ -13,9 +13,10 @@ use verbund_model::resource::{
     Cluster, Confidentiality, EvidenceSubject, Lease, Network, Operator, Placement, Schutzbedarf, Site, Stage, Zone,
 };
 use verbund_model::view::Kind;
-use verbund_operations::cluster::{self, Description, Facts, New};
-use verbund_operations::values::coordinates;
-use verbund_operations::{changes, placing};
+use verbund_operations::changes;
+use verbund_operations::documents::values::coordinates;
+use verbund_operations::workloads::cluster::{Description, Facts, New};
+use verbund_operations::workloads::{cluster, placing};
 use verbund_texts::{listed, local, t};
 use verbund_view::clusters::facts as cluster_facts;
 
@@ -85,7 +86,7 @@ pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
 
 fn runs(ui: &WebUi, cluster: &ClusterName) -> Table {
     let silences = sites::silences(ui);
-    let row = |placement: &Rc<Placement>| {
+    let row = |placement: &Arc<Placement>| {
         let copy = placement.copies.iter().find(|copy| copy.cluster == *cluster)?;
         let workload = placement.workload.to_string();
         let link = Cell::link(workload.as_str(), path("/workloads", &workload));

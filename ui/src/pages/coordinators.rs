@@ -6,8 +6,8 @@ use verbund_model::resource::{Action, CoordinatorName, Federation, Organisation}
 use verbund_model::view::Kind;
 use verbund_model::{Command, PublicKey};
 use verbund_operations::changes::change;
-use verbund_operations::values::public_key;
-use verbund_operations::{coordinators, upgrade};
+use verbund_operations::documents::values::public_key;
+use verbund_operations::members::{coordinators, upgrade};
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -123,7 +123,7 @@ pub async fn name(ui: &WebUi, form: &Input) -> Result<(), Failure> {
 }
 
 /// Returns the coordinators' keys as they would be after the replacement.
-fn replaced(ui: &WebUi, form: &Input) -> Result<(std::rc::Rc<Federation>, Vec<PublicKey>), Failure> {
+fn replaced(ui: &WebUi, form: &Input) -> Result<(std::sync::Arc<Federation>, Vec<PublicKey>), Failure> {
     let federation = federation(ui)?;
     let key = public_key(form.get("key")).map_err(Failure::usage)?;
     let keys = coordinators::replaced(&federation.coordinators, form.get("number").parse()?, key)?;

@@ -1,13 +1,13 @@
 //! Decisions that several people make together: admissions, proposals, exceptions and reviews of changes.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_model::resource::{Admission, ChangeTicket, Exception, Federation, Proposal};
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::directive::sealed::Draft;
-use verbund_operations::{exception, proposal};
+use verbund_operations::members::directive::sealed::Draft;
+use verbund_operations::members::{exception, proposal};
 use verbund_texts::{local, local_of, t};
 use verbund_view::{proposals, sites};
 
@@ -91,11 +91,11 @@ fn invited(ui: &WebUi, admission: &Admission) -> Block {
 
 /// Requests the current state of a proposal, so that users see their own approval at once. Without a quorum, returns the last
 /// known state. Opens a sealed exclusion.
-pub async fn proposed(ui: &WebUi, hash: &str) -> Result<Option<(Resource, Rc<Federation>)>, Failure> {
+pub async fn proposed(ui: &WebUi, hash: &str) -> Result<Option<(Resource, Arc<Federation>)>, Failure> {
     let Ok(federation) = coordinators::federation(ui) else { return Ok(None) };
     let has_quorum = ui.live.last_status().is_some_and(|last| last.status.quorum.held);
     let asked = if has_quorum { ui.client.get(Kind::Proposal, hash).await.ok() } else { None };
-    let heard = || ui.live.one(Kind::Proposal, hash).map(Rc::unwrap_or_clone);
+    let heard = || ui.live.one(Kind::Proposal, hash).map(Arc::unwrap_or_clone);
     let found = asked.map_or_else(heard, |found| found.map(|read| read.value));
     if let Some(resource) = found {
         return Ok(Some((resource, federation)));
@@ -131,7 +131,7 @@ pub async fn proposal(
         sections.push(section("approve", t!("page-approve"), vec![Block::Form(form)]));
     }
     Ok(Page {
-        title: heading(&verbund_operations::proposal::act(&proposal.action)?),
+        title: heading(&verbund_operations::members::proposal::act(&proposal.action)?),
         lead,
         sections,
         ..Page::default()

@@ -1,6 +1,6 @@
 //! Creating and changing resources with documents: users write or upload them, see what would change, and apply them.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use hyper::body::Bytes;
 use serde_json::{Value, json};
@@ -9,13 +9,14 @@ use verbund_client::say;
 use verbund_model::catalogue::Offer;
 use verbund_model::resource::Cluster;
 use verbund_model::view::{API_VERSION, Kind, Resource};
-use verbund_operations::apply::{self, Applied, How, RequestedChanges, SecretsAmong};
-use verbund_operations::catalogue::{self, Entry};
-use verbund_operations::document::Origin;
-use verbund_operations::plan::{Changed, Planned, changed, plan_one};
-use verbund_operations::volumes::{self, Without};
-use verbund_operations::yaml::text as yaml;
-use verbund_operations::{moves, placing};
+use verbund_operations::documents::document::Origin;
+use verbund_operations::documents::yaml::text as yaml;
+use verbund_operations::services::catalogue;
+use verbund_operations::services::catalogue::Entry;
+use verbund_operations::workloads::apply::{Applied, How, RequestedChanges, SecretsAmong};
+use verbund_operations::workloads::plan::{Changed, Planned, changed, plan_one};
+use verbund_operations::workloads::volumes::Without;
+use verbund_operations::workloads::{apply, moves, placing, volumes};
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -101,7 +102,7 @@ async fn read(ui: &WebUi, text: &str) -> Result<(RequestedChanges, Vec<Other>), 
         Some((kind, document["metadata"]["name"].as_str()?.to_owned(), document["spec"].clone()))
     };
     let others = documents.iter().filter_map(other).collect();
-    let clusters: Vec<Cluster> = ui.live.typed(Kind::Cluster).into_iter().map(Rc::unwrap_or_clone).collect();
+    let clusters: Vec<Cluster> = ui.live.typed(Kind::Cluster).into_iter().map(Arc::unwrap_or_clone).collect();
     let prepare = move || {
         let directory = tempfile::tempdir()?;
         charts.iter().try_for_each(|(name, chart)| std::fs::write(directory.path().join(name), chart))?;

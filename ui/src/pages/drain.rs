@@ -4,8 +4,8 @@ use verbund_client::failure::Failure;
 use verbund_model::ClusterName;
 use verbund_model::resource::{Cluster, ClusterStanding, Placement};
 use verbund_model::view::Kind;
-use verbund_operations::drain::{self, Agreement, CopyMove, Course, Obstacle};
-use verbund_operations::{placing, silence};
+use verbund_operations::workloads::drain::{Agreement, CopyMove, Course, Obstacle};
+use verbund_operations::workloads::{drain, placing, silence};
 use verbund_texts::t;
 
 use crate::WebUi;

@@ -4,9 +4,9 @@ use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_model::resource::{ChangeKind, ChangeTicket, Placement};
 use verbund_model::view::Kind;
-use verbund_operations::drill::{PlacementSnapshot, Report};
-use verbund_operations::placing;
-use verbund_operations::silence::Silences;
+use verbund_operations::workloads::drill::{PlacementSnapshot, Report};
+use verbund_operations::workloads::placing;
+use verbund_operations::workloads::silence::Silences;
 use verbund_texts::{local_of, t};
 use verbund_view::drills;
 

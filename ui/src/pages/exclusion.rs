@@ -4,7 +4,7 @@
 //! file.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_api::port::{DirectiveView, WantedExclusion};
 use verbund_client::failure::Failure;
@@ -15,11 +15,11 @@ use verbund_machine::Impact;
 use verbund_model::resource::{Der, Millis, Order, Organisation, Proposal, RecordedDirective, SignedDirective, Site};
 use verbund_model::view::Kind;
 use verbund_model::{Hash, OrgName, SiteName};
-use verbund_operations::directive;
-use verbund_operations::directive::outlook::{Outlook, check, outlook};
-use verbund_operations::directive::proposed::{Audience, propose, same};
-use verbund_operations::directive::sealed::Readers;
-use verbund_operations::exclusion::{StillKnown, Unchanged};
+use verbund_operations::members::directive;
+use verbund_operations::members::directive::outlook::{Outlook, check, outlook};
+use verbund_operations::members::directive::proposed::{Audience, propose, same};
+use verbund_operations::members::directive::sealed::Readers;
+use verbund_operations::members::exclusion::{StillKnown, Unchanged};
 use verbund_operations::status::{Waiting, issues_of_placings};
 use verbund_texts::{local, t};
 use verbund_view::{directives, report};
@@ -39,8 +39,8 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
     let (sites, organisations) = (ui.live.typed::<Site>(Kind::Site), ui.live.typed::<Organisation>(Kind::Organisation));
     // The first option is empty, so that nobody excludes the first member by mistake.
     let mut options = vec![(String::new(), t!("page-choose"))];
-    let of_site = |site: &Rc<Site>| (format!("site:{}", site.name), t!("page-the-site", site = site.name.to_string()));
-    let of_organisation = |one: &Rc<Organisation>| {
+    let of_site = |site: &Arc<Site>| (format!("site:{}", site.name), t!("page-the-site", site = site.name.to_string()));
+    let of_organisation = |one: &Arc<Organisation>| {
         (format!("org:{}", one.name), t!("page-the-organisation", organisation = one.name.to_string()))
     };
     options.extend(sites.iter().filter(|site| site.standing.is_member()).map(of_site));

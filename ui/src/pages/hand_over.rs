@@ -1,14 +1,14 @@
 //! Hands the workloads of former members over to another organisation, all at once.
 
 use std::collections::BTreeSet;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_model::resource::{Action, Organisation, Proposal, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Command, OrgName, WorkloadName};
 use verbund_operations::changes::change;
-use verbund_operations::proposal;
+use verbund_operations::members::proposal;
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -26,7 +26,7 @@ fn workload_of(proposal: &Proposal) -> Option<&WorkloadName> {
 
 /// Shows coordinators the form that proposes a new owner for the workloads of former members.
 pub fn orphans(ui: &WebUi) -> Option<Section> {
-    let (members, former): (Vec<Rc<Organisation>>, Vec<_>) =
+    let (members, former): (Vec<Arc<Organisation>>, Vec<_>) =
         ui.live.typed::<Organisation>(Kind::Organisation).into_iter().partition(|one| one.standing.is_member());
     let mut all =
         if former.is_empty() || !decides(ui) { return None } else { ui.live.typed::<Workload>(Kind::Workload) };
@@ -73,7 +73,7 @@ pub fn proposed(to_do: &ToDo) -> Option<Section> {
     let mut blocks = Vec::new();
     for (organisation, all) in &to_do.hand_overs {
         blocks.push(Block::Text(t!("page-hand-over-count", count = all.len(), organisation = organisation.as_str())));
-        let link = |one: &Rc<Proposal>| {
+        let link = |one: &Arc<Proposal>| {
             Some(Cell::link(workload_of(one)?.as_str(), path("/proposals", &one.hash.to_string())))
         };
         blocks.push(Block::Links(all.iter().filter_map(link).collect()));

@@ -6,7 +6,7 @@ use verbund_agent_core::{ClusterEvent, LogLine, LogQuery, Question};
 use verbund_api::wire::Answers;
 use verbund_client::failure::Failure;
 use verbund_model::WorkloadName;
-use verbund_operations::{asking, logs};
+use verbund_operations::workloads::{logs, query};
 use verbund_texts::{naive, t};
 use verbund_view::{clean_line, events};
 
@@ -24,7 +24,7 @@ const FILTERS: [&str; 3] = ["q", "cluster", "container"];
 pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure> {
     let (workload, here): (WorkloadName, _) = (name.parse()?, path("/workloads", name) + "/output");
     let events = Question::Events(workload.clone());
-    let (wrote, noted) = tokio::join!(ask(ui, &workload), asking::ask::<ClusterEvent>(&ui.client, &events, None));
+    let (wrote, noted) = tokio::join!(ask(ui, &workload), query::ask::<ClusterEvent>(&ui.client, &events, None));
     let sections = vec![
         section("wrote", t!("page-output"), or_why(wrote.as_ref().map(|answers| written(answers, input, &here)))),
         section("noted", t!("page-events"), or_why(noted.as_ref().map(happened))),
@@ -47,7 +47,7 @@ pub async fn file(ui: &WebUi, workload: &WorkloadName, input: &Input) -> Result<
 async fn ask(ui: &WebUi, workload: &WorkloadName) -> Result<Answers<LogLine>, Failure> {
     let query =
         LogQuery { workload: workload.clone(), pod: None, container: None, tail: LINES, since: None, previous: false };
-    asking::ask(&ui.client, &Question::Logs(query), None).await
+    query::ask(&ui.client, &Question::Logs(query), None).await
 }
 
 /// Returns the lines that pass the filters, each with its time and source.
@@ -106,6 +106,6 @@ fn or_why(blocks: Result<Vec<Block>, &Failure>) -> Vec<Block> {
 
 /// Lists the copies that did not answer, with the reasons.
 fn silent<T>(answers: &Answers<T>) -> Option<Block> {
-    let lines: Vec<Cell> = answers.copies.iter().filter_map(asking::failed).map(Cell::from).collect();
+    let lines: Vec<Cell> = answers.copies.iter().filter_map(query::failed).map(Cell::from).collect();
     (!lines.is_empty()).then(|| Block::Alert { tone: Tone::Warning, title: t!("page-not-everybody"), lines })
 }

@@ -33,7 +33,7 @@ pub mod workloads;
 use verbund_client::failure::Failure;
 use verbund_client::from_resource;
 use verbund_model::resource::Proposal;
-use verbund_operations::directive;
+use verbund_operations::members::directive;
 use verbund_texts::t;
 
 use crate::WebUi;

@@ -6,8 +6,8 @@ use verbund_machine::DryRun;
 use verbund_machine::planner::{ClusterReport, Reason};
 use verbund_model::WorkloadName;
 use verbund_model::resource::{CopyRole, Placement};
-use verbund_operations::database::Successor;
-use verbund_operations::{drill, moves, why};
+use verbund_operations::workloads::database::Successor;
+use verbund_operations::workloads::{drill, moves, why};
 use verbund_texts::t;
 
 use crate::WebUi;

@@ -5,7 +5,8 @@ use verbund_client::failure::Failure;
 use verbund_model::WorkloadName;
 use verbund_model::resource::{Network, Schutzbedarf, Zone};
 use verbund_model::view::Kind;
-use verbund_operations::{apply, yaml};
+use verbund_operations::documents::yaml;
+use verbund_operations::workloads::apply;
 use verbund_texts::t;
 
 use crate::WebUi;

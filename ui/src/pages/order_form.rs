@@ -1,6 +1,6 @@
 //! The form that places or changes an order. Its fields follow from the parameters of the plan.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use serde_json::{Map, Value, json};
 use verbund_client::failure::Failure;
@@ -8,11 +8,11 @@ use verbund_model::catalogue::{Offer, OrderName, Parameter, ParameterType, Servi
 use verbund_model::resource::Site;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, CatalogueName};
-use verbund_operations::catalogue;
-use verbund_operations::order::Found;
-use verbund_operations::order::customer::OrderSpec;
-use verbund_operations::order::key::OrderKeys;
-use verbund_operations::order::request::{OrderRequest, allowed_values};
+use verbund_operations::services::catalogue;
+use verbund_operations::services::order::Found;
+use verbund_operations::services::order::customer::OrderSpec;
+use verbund_operations::services::order::key::OrderKeys;
+use verbund_operations::services::order::request::{OrderRequest, allowed_values};
 use verbund_texts::t;
 use verbund_view::{numbers, offers, orders as view};
 
@@ -39,9 +39,13 @@ pub async fn changing(ui: &WebUi, name: &str, input: &Input) -> Result<Option<Pa
     let Some(order) = ui.live.one_typed::<ServiceOrder>(Kind::Order, name) else { return Ok(None) };
     let before = orders::keys(ui, &Me::of(ui)).await?.and_then(|keys| OrderSpec::of(&order, &keys));
     let latest = catalogue::offer(&ui.live, &order.entry, None).await.ok().map(|(_, offer)| offer);
-    let offer: Rc<Offer> = match latest.clone().filter(|_| input.has("latest") || order.state.is_abandoned()) {
+    let offer: Arc<Offer> = match latest.clone().filter(|_| input.has("latest") || order.state.is_abandoned()) {
         Some(latest) => latest,
-        None => catalogue::offer(&ui.live, &order.entry, Some(verbund_operations::order::latest(&order).0)).await?.1,
+        None => {
+            catalogue::offer(&ui.live, &order.entry, Some(verbund_operations::services::order::latest(&order).0))
+                .await?
+                .1
+        }
     };
     let (title, here) = (t!("page-order-changing", order = name), path("/orders", name) + "/change");
     let mut page = page(

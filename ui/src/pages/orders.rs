@@ -1,7 +1,7 @@
 //! The list of orders, the page of one order, and the steps that people take there.
 
 use std::cmp::Reverse;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
@@ -9,11 +9,11 @@ use verbund_model::Command;
 use verbund_model::catalogue::{MonthlyStatement, OrderName, OrderState, OrderStep, ServiceOrder};
 use verbund_model::resource::{Incident, Placement, UserRole};
 use verbund_model::view::Kind;
-use verbund_operations::catalogue;
-use verbund_operations::order::fulfil::{self, Progress};
-use verbund_operations::order::key::{self, OrderKeys};
-use verbund_operations::order::sealed::Access;
-use verbund_operations::order::{Due, Found, state_word};
+use verbund_operations::services::catalogue;
+use verbund_operations::services::order::fulfil::Progress;
+use verbund_operations::services::order::key::OrderKeys;
+use verbund_operations::services::order::sealed::Access;
+use verbund_operations::services::order::{Due, Found, fulfil, key, state_word};
 use verbund_texts::{happened, local, t};
 use verbund_view::{offers, orders as view};
 
@@ -41,7 +41,7 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
             && (wanted.is_empty() || names().iter().any(|name| name.contains(&wanted)))
     });
     let (count, from) = (all.len(), search::first_row(input));
-    let row = |order: &&Rc<ServiceOrder>| {
+    let row = |order: &&Arc<ServiceOrder>| {
         vec![
             Cell::link(order.name.as_str(), path("/orders", order.name.as_str())),
             Cell::link(order.entry.as_str(), path("/catalogue", order.entry.as_str())),
@@ -179,7 +179,7 @@ fn sealed(order: &ServiceOrder, keys: &OrderKeys) -> Vec<Section> {
 
 fn costs(ui: &WebUi, order: &ServiceOrder) -> Option<Section> {
     let all = ui.live.typed_below::<MonthlyStatement>(Kind::Statement, &format!("{}.", order.name));
-    let last = verbund_operations::order::statement::at(all.last()?, now());
+    let last = verbund_operations::services::order::statement::at(all.last()?, now());
     let mut blocks = vec![facts(view::sums(&last)), Block::Table(listing(t!("page-order-costs"), view::lines(&last)))];
     blocks.push(Block::Links(all.iter().rev().map(|one| statements::link(one, one.month.to_string())).collect()));
     Some(section("costs", t!("page-order-costs"), blocks))

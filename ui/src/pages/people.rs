@@ -1,7 +1,7 @@
 //! Organisations and their users: with which keys they sign, and what their roles allow.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_machine::authority::can_give;
@@ -9,7 +9,7 @@ use verbund_model::resource::{KeyOwner, Organisation, RegisteredKey, RoleBinding
 use verbund_model::view::Kind;
 use verbund_model::{Command, OrgName, PublicKey, SiteName, UserId};
 use verbund_operations::changes::bind_role;
-use verbund_operations::values::user_role;
+use verbund_operations::documents::values::user_role;
 use verbund_texts::{listed, local_of, t, word};
 use verbund_view::kinds::standing;
 
@@ -24,7 +24,7 @@ pub fn organisations(ui: &WebUi) -> Page {
     for user in ui.live.typed::<User>(Kind::User) {
         *people.entry(user.organisation.to_string()).or_default() += 1;
     }
-    let row = |one: &Rc<Organisation>| {
+    let row = |one: &Arc<Organisation>| {
         let name = one.name.to_string();
         let count = people.get(&name).copied().unwrap_or_default();
         vec![
@@ -70,13 +70,13 @@ fn administers(ui: &WebUi, organisation: &OrgName) -> bool {
     own == *organisation && bindings(ui, organisation, Some(&user)).iter().any(|b| b.role == UserRole::Administrator)
 }
 
-fn bindings(ui: &WebUi, organisation: &OrgName, user: Option<&UserId>) -> Vec<Rc<RoleBinding>> {
+fn bindings(ui: &WebUi, organisation: &OrgName, user: Option<&UserId>) -> Vec<Arc<RoleBinding>> {
     let mut all = ui.live.typed::<RoleBinding>(Kind::RoleBinding);
     all.retain(|one| one.organisation == *organisation && user.is_none_or(|user| one.user == *user));
     all
 }
 
-fn keys(ui: &WebUi, organisation: &OrgName, user: &UserId) -> Vec<Rc<RegisteredKey>> {
+fn keys(ui: &WebUi, organisation: &OrgName, user: &UserId) -> Vec<Arc<RegisteredKey>> {
     let owner = KeyOwner::User { organisation: organisation.clone(), user: user.clone() };
     let mut all = ui.live.typed::<RegisteredKey>(Kind::Key);
     all.retain(|key| key.owner == owner);
@@ -95,7 +95,7 @@ pub fn organisation(ui: &WebUi, name: &str) -> Option<Page> {
     let own = administers(ui, &organisation.name);
     let mut users = ui.live.typed::<User>(Kind::User);
     users.retain(|user| user.organisation == organisation.name);
-    let row = |user: &Rc<User>| {
+    let row = |user: &Arc<User>| {
         let keys = keys(ui, &organisation.name, &user.id);
         let valid = keys.iter().filter(|key| !key.revoked).count();
         let valid = if valid == 0 { Cell::marked(Tone::Warning, t!("page-no-key")) } else { valid.to_string().into() };
@@ -190,7 +190,7 @@ pub fn person(ui: &WebUi, organisation: &str, name: &str) -> Option<Page> {
     let at = path(&path("/people", organisation.name.as_str()), name);
     let held = bindings(ui, &organisation.name, Some(&user.id));
     let mut roles = Vec::new();
-    let row = |one: &Rc<RoleBinding>| vec![role(one).into(), described(one.role).into()];
+    let row = |one: &Arc<RoleBinding>| vec![role(one).into(), described(one.role).into()];
     roles.push(Block::Table(Table {
         caption: t!("column-roles"),
         head: vec![t!("column-role"), t!("page-may")],
@@ -227,8 +227,8 @@ pub fn person(ui: &WebUi, organisation: &str, name: &str) -> Option<Page> {
     })
 }
 
-fn keys_table(ui: &WebUi, keys: &[Rc<RegisteredKey>]) -> Table {
-    let row = |key: &Rc<RegisteredKey>| {
+fn keys_table(ui: &WebUi, keys: &[Arc<RegisteredKey>]) -> Table {
+    let row = |key: &Arc<RegisteredKey>| {
         let id = key.id.to_string();
         let since = ui.live.one(Kind::Key, &id).map(|resource| local_of(&resource.metadata.created));
         let state = match () {

@@ -1,13 +1,13 @@
 //! Evidence and exceptions: how long they are valid, and which have expired.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_machine::planner::{EXCEPTION_APPROVALS, GEOREDUNDANCY};
 use verbund_model::resource::{Cluster, Evidence, EvidenceKind, EvidenceSubject, Exception, Site, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Command, EvidenceName};
-use verbund_operations::moment::Until;
+use verbund_operations::documents::moment::Until;
 use verbund_operations::resource;
 use verbund_texts::t;
 
@@ -32,7 +32,7 @@ pub fn list(ui: &WebUi) -> Page {
 fn exceptions(ui: &WebUi) -> Table {
     let mut all = ui.live.typed::<Exception>(Kind::Exception);
     all.sort_by_key(|one| one.until);
-    let row = |one: &Rc<Exception>| {
+    let row = |one: &Arc<Exception>| {
         let (name, workload) = (one.name.to_string(), one.workload.to_string());
         vec![
             Cell::link(name.as_str(), path("/exceptions", &name)),
@@ -57,7 +57,7 @@ fn registering(ui: &WebUi) -> Block {
     let sites = sites.map(|site| (format!("site:{}", site.name), t!("page-site", site = site.name.to_string())));
     let clusters = ui.live.typed::<Cluster>(Kind::Cluster);
     let cluster =
-        |one: &Rc<Cluster>| (format!("cluster:{}", one.name), t!("page-cluster", cluster = one.name.to_string()));
+        |one: &Arc<Cluster>| (format!("cluster:{}", one.name), t!("page-cluster", cluster = one.name.to_string()));
     let kinds = EvidenceKind::ALL.iter().map(|kind| (kind.to_string(), kind.to_string())).collect();
     let fields = vec![
         line("name", t!("column-name"), t!("page-evidence-name-hint")),

@@ -1,11 +1,11 @@
 //! All resources of the federation, as the command line lists them.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_api::wire::watched_by_default;
 use verbund_client::failure::Failure;
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::yaml;
+use verbund_operations::documents::yaml;
 use verbund_texts::t;
 use verbund_view::kinds;
 
@@ -43,8 +43,8 @@ pub fn list(ui: &WebUi, kind: &str, input: &Input) -> Option<Page> {
     let all = ui.live.mentioning(kind, &wanted);
     let count = all.len();
     let silences = sites::silences(ui);
-    let noted = |one: Rc<Resource>| {
-        let mut one = Rc::unwrap_or_clone(one);
+    let noted = |one: Arc<Resource>| {
+        let mut one = Arc::unwrap_or_clone(one);
         silences.note(&mut one, |name| ui.live.one(Kind::Placement, name));
         one
     };

@@ -1,6 +1,6 @@
 //! Secrets of a workload. They are sealed on this machine for the sites that may run it. Values can be set, but are never shown.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::{from_resource, say};
@@ -8,7 +8,7 @@ use verbund_model::resource::{SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{SecretName, WorkloadName};
 use verbund_operations::resource;
-use verbund_operations::secret::{SecretToSeal, find, manifests, put, recipients, values};
+use verbund_operations::workloads::secret::{SecretToSeal, find, manifests, put, recipients, values};
 use verbund_texts::{listed, t};
 use verbund_view::secrets;
 
@@ -21,7 +21,7 @@ pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
     let workload: WorkloadName = name.parse()?;
     let mut all = ui.live.typed::<SealedSecret>(Kind::Secret);
     all.retain(|secret| secret.workload == workload);
-    let row = |secret: &Rc<SealedSecret>| {
+    let row = |secret: &Arc<SealedSecret>| {
         let sealed = &secret.sealed;
         vec![
             Cell::from(secret.name.to_string()),

@@ -9,10 +9,10 @@ use verbund_machine::Impact;
 use verbund_model::Hash;
 use verbund_model::resource::{Federation, Order, Proposal};
 use verbund_model::view::Kind;
-use verbund_operations::coordinators;
-use verbund_operations::directive::outlook::{self, Outlook};
-use verbund_operations::directive::{self, proposed};
-use verbund_operations::lists::Lists as _;
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::members::directive::outlook::Outlook;
+use verbund_operations::members::directive::{outlook, proposed};
+use verbund_operations::members::{coordinators, directive};
 use verbund_texts::{local, t};
 use verbund_view::directives;
 

@@ -1,6 +1,6 @@
 //! Sites: their location, their state, and the connections between them.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_api::Status;
 use verbund_api::status::{NodeStatus, SiteStatus};
@@ -8,8 +8,8 @@ use verbund_client::now;
 use verbund_model::SiteName;
 use verbund_model::resource::{Cluster, EvidenceSubject, Millis, Site};
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::placing;
 use verbund_operations::status::{role, words};
+use verbund_operations::workloads::placing;
 use verbund_texts::{age, local, local_of, t};
 use verbund_view::kinds::standing;
 
@@ -161,7 +161,7 @@ fn findings(ui: &WebUi, site: &SiteName) -> Table {
     let mut all = ui.live.every(Kind::Finding);
     all.retain(|one| one.spec["site"] == site.as_str());
     all.sort_by(|one, other| other.metadata.created.cmp(&one.metadata.created));
-    let row = |one: &Rc<Resource>| {
+    let row = |one: &Arc<Resource>| {
         let name = one.metadata.name.as_str();
         let summary = one.spec["summary"].as_str().unwrap_or_default();
         let link = Cell::link(name, path("/resources/findings", name));

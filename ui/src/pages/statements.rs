@@ -1,7 +1,7 @@
 //! The statements of a month, and the lines of one statement.
 
 use std::collections::BTreeSet;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::now;
@@ -9,7 +9,7 @@ use verbund_model::OrgName;
 use verbund_model::catalogue::{Decimal, MonthlyStatement};
 use verbund_model::local::Month;
 use verbund_model::view::Kind;
-use verbund_operations::order::statement;
+use verbund_operations::services::order::statement;
 use verbund_texts::t;
 use verbund_view::{focus, numbers, orders as view};
 
@@ -27,7 +27,7 @@ pub fn link(statement: &MonthlyStatement, text: String) -> Cell {
 /// The statements of one month.
 struct Chosen {
     month: Month,
-    all: Vec<Rc<MonthlyStatement>>,
+    all: Vec<Arc<MonthlyStatement>>,
     /// All months that have statements.
     months: BTreeSet<Month>,
     /// The totals of the user's organisation as a customer and as a provider, if it has any.
@@ -35,7 +35,7 @@ struct Chosen {
 }
 
 impl Chosen {
-    fn of(ui: &WebUi, own: Option<&OrgName>, input: &Input) -> Rc<Self> {
+    fn of(ui: &WebUi, own: Option<&OrgName>, input: &Input) -> Arc<Self> {
         let month = input.get("month").parse().unwrap_or_else(|_| Month::of(now()));
         ui.live.derived(format!("statements of {own:?} in {month}"), &[Kind::Statement], || {
             let (mut all, now) = (ui.live.typed::<MonthlyStatement>(Kind::Statement), now());
@@ -61,7 +61,7 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
     let (own, scope) = orders::scope(&me, input);
     let Chosen { month, all, months, sums } = &*Chosen::of(ui, own, input);
     let from = search::first_row(input);
-    let row = |stored: &Rc<MonthlyStatement>| {
+    let row = |stored: &Arc<MonthlyStatement>| {
         let one = statement::at(stored, now);
         let cells = [
             one.entry.to_string(),

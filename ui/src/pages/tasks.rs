@@ -5,8 +5,8 @@ use verbund_client::failure::Failure;
 use verbund_identity::Precondition;
 use verbund_model::resource::Task;
 use verbund_model::view::Kind;
-use verbund_operations::moment::Until;
-use verbund_operations::task::{finish, free_name, set, whose};
+use verbund_operations::documents::moment::Until;
+use verbund_operations::members::task::{finish, free_name, set, whose};
 use verbund_texts::t;
 
 use crate::WebUi;

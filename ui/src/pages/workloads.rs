@@ -1,6 +1,6 @@
 //! The page of a workload: where it runs and why, what happened to it, and what the user can do.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::failure::Failure;
 use verbund_client::{Move, from_resource};
@@ -9,7 +9,7 @@ use verbund_machine::planner::{ClusterReport, Report};
 use verbund_model::phrase::ToPhrase as _;
 use verbund_model::resource::{ChangeKind, ChangeTicket, CopyRole, Incident, Placement, Workload};
 use verbund_model::view::Kind;
-use verbund_operations::{placing, volumes, why};
+use verbund_operations::workloads::{placing, volumes, why};
 use verbund_texts::{local_of, t};
 
 use crate::WebUi;
@@ -52,14 +52,15 @@ pub async fn one(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
     about.extend((is_mine && !workload.deleting).then(|| deletion(name)));
     sections.push(section("facts", t!("page-facts"), about));
     let mut lead: Vec<Block> = exceptions::rejected(ui, |of| *of == workload.name).into_iter().collect();
-    let awaits =
-        |incident: &Rc<Incident>| incident.workload == workload.name && incident.awaits.is_some() && !incident.resolved;
+    let awaits = |incident: &Arc<Incident>| {
+        incident.workload == workload.name && incident.awaits.is_some() && !incident.resolved
+    };
     if let Some(incident) = ui.live.typed::<Incident>(Kind::Incident).into_iter().find(awaits) {
         let decide = Cell::link(t!("page-decide"), format!("{}?how=failover", path("/workloads", name) + "/move"));
         let title = t!("page-awaits", reason = verbund_texts::happened(&incident.reason));
         lead.push(Block::Alert { tone: Tone::Bad, title, lines: is_mine.then_some(decide).into_iter().collect() });
     }
-    let is_due = |change: &Rc<ChangeTicket>| {
+    let is_due = |change: &Arc<ChangeTicket>| {
         change.workload == workload.name && change.kind == ChangeKind::Emergency && !change.closed
     };
     if let Some(change) = ui.live.typed::<ChangeTicket>(Kind::Change).into_iter().rfind(is_due).filter(|_| is_mine) {

@@ -1,14 +1,14 @@
 //! Workloads that cannot go on without a person.
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_model::resource::{
     Cluster, ClusterStanding, CopyRole, FenceLevel, Mode, Placement, Site, Standing, Waiting, Workload,
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, SiteName, WorkloadName};
-use verbund_operations::silence::Silences;
+use verbund_operations::workloads::silence::Silences;
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -78,7 +78,7 @@ pub fn needs(ui: &WebUi, me: &Me, silences: &Silences) -> BTreeMap<(Need, bool),
 pub fn after_loss(ui: &WebUi) -> BTreeMap<SiteName, Vec<WorkloadName>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for placement in ui.live.typed::<Placement>(Kind::Placement) {
-        let waits = |one: Rc<Workload>| !one.spec.failover.is_automatic() || one.spec.mode == NEEDS_RECEIPT;
+        let waits = |one: Arc<Workload>| !one.spec.failover.is_automatic() || one.spec.mode == NEEDS_RECEIPT;
         if !workload_of(ui, &placement).is_some_and(waits) {
             continue;
         }
@@ -94,7 +94,7 @@ fn active(placement: &Placement) -> impl Iterator<Item = &ClusterName> {
     placement.copies.iter().filter(|copy| copy.role == CopyRole::Active).map(|copy| &copy.cluster)
 }
 
-fn workload_of(ui: &WebUi, placement: &Placement) -> Option<Rc<Workload>> {
+fn workload_of(ui: &WebUi, placement: &Placement) -> Option<Arc<Workload>> {
     ui.live.one_typed(Kind::Workload, placement.workload.as_str())
 }
 

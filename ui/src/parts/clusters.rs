@@ -1,12 +1,13 @@
 //! The table of clusters, and their maintenance.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::now;
 use verbund_model::SiteName;
 use verbund_model::resource::{Cluster, ClusterStanding, Site};
 use verbund_model::view::Kind;
-use verbund_operations::silence::{self, Silences};
+use verbund_operations::workloads::silence;
+use verbund_operations::workloads::silence::Silences;
 use verbund_texts::{age, t};
 use verbund_view::kinds::standing;
 
@@ -18,7 +19,7 @@ use crate::parts::{documents, path, section, sites, terms};
 /// Lists the clusters of the sites that are `wanted`.
 pub fn table(ui: &WebUi, wanted: impl Fn(&SiteName) -> bool) -> Table {
     let (silences, reserved) = (sites::silences(ui), Reserved::read(ui));
-    let row = |cluster: &Rc<Cluster>| {
+    let row = |cluster: &Arc<Cluster>| {
         let (name, site) = (cluster.name.as_str(), cluster.site.as_str());
         vec![
             Cell::link(name, path("/clusters", name)),

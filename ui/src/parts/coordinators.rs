@@ -4,8 +4,8 @@ use verbund_client::failure::Failure;
 use verbund_identity::key_id;
 use verbund_model::resource::Federation;
 use verbund_model::view::Kind;
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive::sealed::Readers;
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive::sealed::Readers;
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -39,6 +39,6 @@ pub async fn sealing(ui: &WebUi) -> Vec<Block> {
     std::iter::once(Block::Text(t!("sealed-lacking", who = who))).chain(register).collect()
 }
 
-pub fn federation(ui: &WebUi) -> Result<std::rc::Rc<Federation>, Failure> {
+pub fn federation(ui: &WebUi) -> Result<std::sync::Arc<Federation>, Failure> {
     ui.live.typed::<Federation>(Kind::Federation).pop().ok_or_else(|| Failure::new(t!("page-asking")))
 }

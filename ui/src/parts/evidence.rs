@@ -1,6 +1,6 @@
 //! The table of evidence, and expiry dates.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_client::now;
 use verbund_model::resource::{Evidence, EvidenceSubject, Millis};
@@ -28,7 +28,7 @@ pub fn evidence(ui: &WebUi, about: impl Fn(&EvidenceSubject) -> bool) -> Table {
     let mut all = ui.live.typed::<Evidence>(Kind::Evidence);
     all.retain(|one| about(&one.subject));
     all.sort_by_key(|one| one.valid_until);
-    let row = |one: &Rc<Evidence>| {
+    let row = |one: &Arc<Evidence>| {
         let name = one.name.to_string();
         vec![
             Cell::link(name.as_str(), path("/evidence", &name)),

@@ -5,7 +5,7 @@ use verbund_machine::{Impact, Moved};
 use verbund_model::resource::{Order, RecordedDirective, Waiting};
 use verbund_model::view::Kind;
 use verbund_model::{OrgName, SiteName};
-use verbund_operations::exclusion::Unchanged;
+use verbund_operations::members::exclusion::Unchanged;
 use verbund_texts::{local, t};
 use verbund_view::directives;
 

@@ -6,7 +6,7 @@ use verbund_api::silence::Silence;
 use verbund_client::now;
 use verbund_model::resource::Cluster;
 use verbund_model::view::Kind;
-use verbund_operations::silence;
+use verbund_operations::workloads::silence;
 use verbund_texts::{listed, local, t, word};
 
 use crate::WebUi;

@@ -1,14 +1,14 @@
 //! The state of each workload in a few words, for lists and counts.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_api::silence::Silence;
 use verbund_client::failure::Failure;
 use verbund_model::resource::{CopyPhase, CopyRole, PlacedCopy, Placement, Waiting, Workload};
 use verbund_model::view::Kind;
-use verbund_operations::placing;
-use verbund_operations::silence::{self, Silences};
 use verbund_operations::status::standby_gaps;
+use verbund_operations::workloads::silence::Silences;
+use verbund_operations::workloads::{placing, silence};
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -59,8 +59,8 @@ impl Health {
 
 /// A workload with its state.
 pub struct Assessed {
-    pub workload: Rc<Workload>,
-    pub placement: Option<Rc<Placement>>,
+    pub workload: Arc<Workload>,
+    pub placement: Option<Arc<Placement>>,
     pub health: Health,
     /// The cause of the state. `None` if its name says enough.
     pub detail: Option<String>,
@@ -71,7 +71,7 @@ pub async fn all(ui: &WebUi) -> Result<Vec<Assessed>, Failure> {
     let placements = ui.live.typed::<Placement>(Kind::Placement);
     let gaps = standby_gaps(&ui.live, &placements, ui.live.typed(Kind::Cluster), silences(ui)).await?;
     let silences = silences(ui);
-    let assess = |workload: Rc<Workload>| {
+    let assess = |workload: Arc<Workload>| {
         let placement = ui.live.one_typed::<Placement>(Kind::Placement, workload.name.as_str());
         let (health, detail) = match (of(placement.as_deref(), &silences), gaps.get(&workload.name)) {
             ((Health::Ready, _), Some(gap)) => (Health::NoStandby, Some(gap.text())),

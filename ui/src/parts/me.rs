@@ -1,11 +1,11 @@
 //! Who the user is, so that pages offer only what the user may do. The federation checks each change itself.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_model::OrgName;
 use verbund_model::resource::{KeyOwner, RegisteredKey, RoleBinding, Site, UserRole};
 use verbund_model::view::Kind;
-use verbund_operations::lists::runs_workloads;
+use verbund_operations::cache::lists::runs_workloads;
 
 use crate::WebUi;
 
@@ -13,7 +13,7 @@ use crate::WebUi;
 #[derive(Default)]
 pub struct Me {
     pub organisation: Option<OrgName>,
-    pub roles: Vec<Rc<RoleBinding>>,
+    pub roles: Vec<Arc<RoleBinding>>,
 }
 
 impl Me {

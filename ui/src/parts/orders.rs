@@ -4,7 +4,7 @@ use verbund_client::failure::Failure;
 use verbund_model::catalogue::{OrderState, ServiceOrder};
 use verbund_model::resource::{OrganisationKey, UserRole};
 use verbund_model::view::Kind;
-use verbund_operations::order::key::OrderKeys;
+use verbund_operations::services::order::key::OrderKeys;
 use verbund_texts::t;
 use verbund_view::orders;
 
@@ -32,7 +32,7 @@ pub fn state(order: &ServiceOrder) -> Cell {
     Cell { tone, ..orders::state(order).into() }
 }
 
-fn stored_key(ui: &WebUi, me: &Me) -> Option<std::rc::Rc<OrganisationKey>> {
+fn stored_key(ui: &WebUi, me: &Me) -> Option<std::sync::Arc<OrganisationKey>> {
     ui.live.one_typed(Kind::OrganisationKey, me.organisation.as_ref()?.as_str())
 }
 

@@ -5,7 +5,7 @@ use verbund_identity::key_id;
 use verbund_model::KeyId;
 use verbund_model::resource::{EvidenceReview, Verdict, VoterFinding};
 use verbund_model::view::Kind;
-use verbund_operations::review::{Reviewed, saying};
+use verbund_operations::members::review::{Reviewed, saying};
 use verbund_texts::t;
 
 use crate::WebUi;
@@ -13,7 +13,7 @@ use crate::html::{Block, Cell, Field, Form, Section, Tone};
 use crate::parts::{coordinators, decides, line, path};
 use crate::server::input::Input;
 
-fn reviewed(ui: &WebUi, name: &str) -> (Reviewed, Option<std::rc::Rc<EvidenceReview>>) {
+fn reviewed(ui: &WebUi, name: &str) -> (Reviewed, Option<std::sync::Arc<EvidenceReview>>) {
     let review = ui.live.one_typed::<EvidenceReview>(Kind::EvidenceReview, name);
     let version = ui.live.one(Kind::Evidence, name).map_or(0, |one| one.metadata.resource_version);
     (Reviewed::of(version, review.as_deref()), review)

@@ -1,14 +1,14 @@
 //! Sites on the map and in a table, and which of them do not answer.
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_api::Status;
 use verbund_api::status::SiteStatus;
 use verbund_model::SiteName;
 use verbund_model::resource::{Cluster, ClusterStanding, CopyRole, Placement};
 use verbund_model::view::Kind;
-use verbund_operations::silence::Silences;
+use verbund_operations::workloads::silence::Silences;
 use verbund_texts::{local, t};
 use verbund_view::kinds::standing;
 
@@ -35,7 +35,7 @@ fn map(ui: &WebUi, status: &Status) -> Block {
     Block::Map(SitesOnMap { sites: members.map(on_map).collect() })
 }
 
-fn clusters_of(ui: &WebUi, site: &SiteName) -> Vec<Rc<Cluster>> {
+fn clusters_of(ui: &WebUi, site: &SiteName) -> Vec<Arc<Cluster>> {
     let mut all = ui.live.typed::<Cluster>(Kind::Cluster);
     all.retain(|cluster| cluster.site == *site);
     all
@@ -44,7 +44,7 @@ fn clusters_of(ui: &WebUi, site: &SiteName) -> Vec<Rc<Cluster>> {
 /// Returns the state of a site and its clusters, as seen by the site that answers.
 pub fn state(ui: &WebUi, status: &Status, site: &SiteStatus, silences: &Silences) -> Cell {
     let clusters = clusters_of(ui, &site.site);
-    let is_down = |cluster: &&Rc<Cluster>| {
+    let is_down = |cluster: &&Arc<Cluster>| {
         silences.of_cluster(&cluster.name).is_some() || cluster.observation.as_ref().is_some_and(|seen| !seen.ready)
     };
     let down = clusters.iter().filter(is_down).count();
@@ -91,7 +91,7 @@ pub fn table(ui: &WebUi, status: &Status) -> Table {
         vec![
             Cell::link(name.as_str(), path("/sites", &name)),
             state(ui, status, site, &silences),
-            reserved.usage(clusters_of(ui, &site.site).iter().map(Rc::as_ref)).scarcest(),
+            reserved.usage(clusters_of(ui, &site.site).iter().map(Arc::as_ref)).scarcest(),
             site.land.to_string().trim_start_matches("DE-").into(),
             site.organisation.to_string().into(),
             count.to_string().into(),

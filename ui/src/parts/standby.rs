@@ -4,7 +4,7 @@ use verbund_client::failure::Failure;
 use verbund_machine::planner::Report;
 use verbund_model::resource::Workload;
 use verbund_model::view::Kind;
-use verbund_operations::standby::{Check, Details, Facts, Outline, State, assess};
+use verbund_operations::workloads::standby::{Check, Details, Facts, Outline, State, assess};
 use verbund_texts::t;
 
 use crate::WebUi;

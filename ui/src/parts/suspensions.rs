@@ -4,8 +4,8 @@ use verbund_client::failure::Failure;
 use verbund_model::resource::{Standing, Suspension};
 use verbund_model::view::Kind;
 use verbund_model::{Command, OrgName, SiteName};
-use verbund_operations::moment::Until;
-use verbund_operations::suspension::{Members, suspend};
+use verbund_operations::documents::moment::Until;
+use verbund_operations::members::suspension::{Members, suspend};
 use verbund_texts::{local, t};
 
 use crate::WebUi;

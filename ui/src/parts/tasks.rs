@@ -1,10 +1,10 @@
 //! The tasks that follow from a directive.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_model::resource::{Organisation, Task};
 use verbund_model::view::Kind;
-use verbund_operations::task::whose;
+use verbund_operations::members::task::whose;
 use verbund_texts::{local, t};
 
 use crate::WebUi;
@@ -27,7 +27,7 @@ pub fn of_directive(ui: &WebUi, number: u64) -> Vec<Block> {
     let mut all = ui.live.typed::<Task>(Kind::Task);
     all.retain(|task| task.directive == Some(number));
     all.sort_by_key(|task| task.due);
-    let row = |task: &Rc<Task>| {
+    let row = |task: &Arc<Task>| {
         vec![
             Cell::link(task.summary.as_str(), path("/tasks", task.name.as_str())),
             whose(task).into(),

@@ -5,7 +5,7 @@ use verbund_model::resource::{
 };
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, SiteName};
-use verbund_operations::placing;
+use verbund_operations::workloads::placing;
 use verbund_texts::{age, local, millis_of, t, verdict_of};
 
 use crate::WebUi;

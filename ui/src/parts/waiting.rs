@@ -1,13 +1,13 @@
 //! What waits for the user, and what waits for others. Matters with one cause have one entry.
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_model::OrgName;
 use verbund_model::resource::{Action, ChangeKind, ChangeTicket, Proposal, UserRole};
 use verbund_model::view::Kind;
+use verbund_operations::members::upgrade;
 use verbund_operations::status::{Waiting, Waits, is_excluded};
-use verbund_operations::upgrade;
 use verbund_texts::{listed, local_of, t};
 
 use crate::WebUi;
@@ -24,9 +24,9 @@ pub struct ToDo {
     pub mine: Vec<Vec<Cell>>,
     others: Vec<Vec<Cell>>,
     /// The emergency changes that the user must review, by their cause.
-    pub reviews: BTreeMap<String, Vec<Rc<ChangeTicket>>>,
+    pub reviews: BTreeMap<String, Vec<Arc<ChangeTicket>>>,
     /// The hand-overs that wait for the user, by the organisation that takes the workloads.
-    pub hand_overs: BTreeMap<OrgName, Vec<Rc<Proposal>>>,
+    pub hand_overs: BTreeMap<OrgName, Vec<Arc<Proposal>>>,
 }
 
 impl ToDo {
@@ -129,7 +129,7 @@ impl ToDo {
     fn add_reviews(&mut self, ui: &WebUi) {
         let me = Me::of(ui);
         let Some(own) = me.runs_workloads_of() else { return };
-        let mut by_cause: BTreeMap<String, Vec<Rc<ChangeTicket>>> = BTreeMap::new();
+        let mut by_cause: BTreeMap<String, Vec<Arc<ChangeTicket>>> = BTreeMap::new();
         for change in ui.live.typed::<ChangeTicket>(Kind::Change) {
             if change.kind == ChangeKind::Emergency && !change.closed && change.organisation == *own {
                 by_cause.entry(change.description.clone()).or_default().push(change);

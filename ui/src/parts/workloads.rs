@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use verbund_model::ClusterName;
 use verbund_model::resource::{Cluster, CopyPhase, CopyRole, PlacedCopy, Placement, Waiting};
 use verbund_model::view::Kind;
-use verbund_operations::placing;
+use verbund_operations::workloads::placing;
 use verbund_texts::{local, t};
 
 use crate::WebUi;

@@ -2,19 +2,19 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use tokio::sync::Notify;
 use verbund_client::failure::Failure;
 use verbund_model::ClusterName;
-use verbund_operations::drain::CopyMove;
+use verbund_operations::workloads::drain::CopyMove;
 use verbund_texts::t;
 
 use crate::WebUi;
 
 /// The last drain of each cluster.
 #[derive(Default)]
-pub struct Drains(RefCell<BTreeMap<ClusterName, Rc<Job>>>);
+pub struct Drains(RefCell<BTreeMap<ClusterName, Arc<Job>>>);
 
 #[derive(Default)]
 pub struct Job {
@@ -27,7 +27,7 @@ pub struct Job {
 }
 
 impl Drains {
-    pub fn of(&self, cluster: &ClusterName) -> Option<Rc<Job>> {
+    pub fn of(&self, cluster: &ClusterName) -> Option<Arc<Job>> {
         self.0.borrow().get(cluster).cloned()
     }
 
@@ -50,8 +50,8 @@ impl WebUi {
         work: impl AsyncFnOnce(&Self, &Notify) -> Result<Vec<CopyMove>, Failure> + 'static,
     ) -> Result<(), Failure> {
         self.drains.forget(cluster)?;
-        let job = Rc::new(Job { leaving, ..Job::default() });
-        self.drains.0.borrow_mut().insert(cluster.clone(), Rc::clone(&job));
+        let job = Arc::new(Job { leaving, ..Job::default() });
+        self.drains.0.borrow_mut().insert(cluster.clone(), Arc::clone(&job));
         self.spawn(async move |ui| {
             let ended = work(ui, &job.stop).await;
             job.ended.replace(Some(ended));

@@ -7,7 +7,7 @@ use std::time::Instant;
 use verbund_client::from_resource;
 use verbund_model::resource::Placement;
 use verbund_model::view::Resource;
-use verbund_operations::drill::Report;
+use verbund_operations::workloads::drill::Report;
 
 /// The last drill of each workload.
 #[derive(Default)]

@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 use std::ops::Deref;
-use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
@@ -15,8 +15,8 @@ use verbund_machine::planner::SiteLoss;
 use verbund_model::resource::Millis;
 use verbund_model::view::{Change, Kind, Resource};
 use verbund_model::{KeyId, OrgName, SiteName};
-use verbund_operations::lists::{Lists, organisation_of};
-use verbund_operations::mirror::Mirror;
+use verbund_operations::cache::lists::{Lists, organisation_of};
+use verbund_operations::cache::mirror::Mirror;
 
 use crate::server::arrivals::Arrivals;
 use crate::server::drills::Drills;
@@ -39,7 +39,7 @@ pub struct Live {
     pub drills: Drills,
     pub arrivals: Arrivals,
     resources: Mirror,
-    last_status: RefCell<Option<Rc<LastStatus>>>,
+    last_status: RefCell<Option<Arc<LastStatus>>>,
     /// The latest statuses of the other sites, and when they were requested.
     others: RefCell<(Millis, Vec<Status>)>,
     losses: RefCell<Vec<SiteLoss>>,
@@ -70,13 +70,13 @@ impl Live {
     }
 
     /// Returns the latest status, or `None` if no site has answered yet. If it is outdated, it shows all nodes as disconnected.
-    pub fn last_status(&self) -> Option<Rc<LastStatus>> {
+    pub fn last_status(&self) -> Option<Arc<LastStatus>> {
         let last = self.last_status.borrow().clone()?;
         let old = now().saturating_sub(last.at);
         if old <= STALE_MS {
             return Some(last);
         }
-        Some(Rc::new(LastStatus { status: outdated(last.status.clone(), old), at: last.at }))
+        Some(Arc::new(LastStatus { status: outdated(last.status.clone(), old), at: last.at }))
     }
 
     /// Returns true if no site has answered for a while, so that everything may be out of date.
@@ -188,9 +188,9 @@ impl Live {
         loop {
             match client.status_with_delays().await {
                 Ok(status) => {
-                    let before = self.last_status.replace(Some(Rc::new(LastStatus { at: now(), status })));
+                    let before = self.last_status.replace(Some(Arc::new(LastStatus { at: now(), status })));
                     let after = self.last_status();
-                    let of = |last: &Option<Rc<LastStatus>>| last.as_ref().map(|last| last.status.site.clone());
+                    let of = |last: &Option<Arc<LastStatus>>| last.as_ref().map(|last| last.status.site.clone());
                     if before.is_some() && of(&before) != of(&after) {
                         self.site_changed.notify_one();
                     }
@@ -269,24 +269,28 @@ fn summary(status: &Status) -> serde_json::Value {
 }
 
 impl Lists for Live {
-    async fn all(&self, kind: Kind) -> Result<Vec<Rc<Resource>>, Failure> {
+    async fn all(&self, kind: Kind) -> Result<Vec<Arc<Resource>>, Failure> {
         Ok(self.every(kind))
     }
 
-    async fn all_typed<T: DeserializeOwned + 'static>(&self, kind: Kind) -> Result<Vec<Rc<T>>, Failure> {
+    async fn all_typed<T: DeserializeOwned + Send + Sync + 'static>(&self, kind: Kind) -> Result<Vec<Arc<T>>, Failure> {
         self.resources.all_typed(kind).await
     }
 
-    async fn named<T: DeserializeOwned + 'static>(&self, kind: Kind, name: &str) -> Result<Option<Rc<T>>, Failure> {
+    async fn named<T: DeserializeOwned + Send + Sync + 'static>(
+        &self,
+        kind: Kind,
+        name: &str,
+    ) -> Result<Option<Arc<T>>, Failure> {
         self.resources.named(kind, name).await
     }
 
-    async fn remembered<T: 'static>(
+    async fn remembered<T: Send + Sync + 'static>(
         &self,
         key: String,
         kinds: &'static [Kind],
         compute: impl Future<Output = Result<T, Failure>>,
-    ) -> Result<Rc<T>, Failure> {
+    ) -> Result<Arc<T>, Failure> {
         self.resources.remembered(key, kinds, compute).await
     }
 

@@ -6,8 +6,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use verbund_keys::{TokenUri, TokenUriError};
-
-use crate::t;
+use verbund_texts::t;
 
 /// A reference to a private key.
 #[derive(Clone, Debug, PartialEq, Eq)]

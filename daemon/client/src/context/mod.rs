@@ -6,13 +6,12 @@ mod store;
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
-use verbund_model::resource::Address;
-use verbund_model::{FederationId, Hash, SiteName};
-
 pub use key::KeyReference;
 pub use learned::{Learned, Needed, OtherSite};
+use serde::{Deserialize, Serialize};
 pub use store::{ContextError, Contexts};
+use verbund_model::resource::Address;
+use verbund_model::{FederationId, Hash, SiteName};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]

@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 use verbund_config::files;
+use verbund_texts::t;
 
 use super::Context;
-use crate::t;
 
 /// Maximum size of the file in bytes.
 const MAX_FILE: u64 = 256 * 1024;

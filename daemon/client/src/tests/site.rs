@@ -24,15 +24,13 @@ use verbund_keys::{
     InitOptions, KdfParameters, KeyFile, KeyLabel, LeafRequest, Passphrase, PassphraseSource, ProvenKey, Signer as _,
     SiteKeys,
 };
-use verbund_model::resource::API_NETWORK;
-use verbund_model::resource::{Address, Der};
+use verbund_model::resource::{API_NETWORK, Address, Der};
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_model::{Accepted, Command, FederationId, Hash, NodeId, Outcome, PublicKey, Refusal};
 use verbund_texts::Lang;
 use verbund_tls::{Acceptor, Bundle, Domain, Limits, Listener, LiveIdentity, Trust};
 
 use super::super::{Client, Settings};
-
 use crate::context::{Context, KeyReference, OtherSite};
 use crate::paths::Paths;
 

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use serde_json::Value;
+use verbund_audit::Said;
 use verbund_identity::Directive;
 use verbund_machine::State;
 use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{Action, DatabaseReport, DirectiveSignature, EvidenceSubject, Order, SignedDirective};
 use verbund_model::{ClusterName, Command, Hash, NodeId, SiteName, WorkloadName, WrittenResource};
 
-use crate::directive::drafted;
-use verbund_audit::Said;
+use crate::members::directive::drafted;
 
 /// Fields whose content authors write freely. Names in them refer to nothing.
 const WRITTEN: &[&str] = &["document", "spec"];

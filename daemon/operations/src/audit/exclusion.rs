@@ -7,19 +7,18 @@
 use std::collections::BTreeSet;
 use std::io::Read;
 
+use verbund_audit::{Bad, Options, Report, Said, verify_state};
 use verbund_identity::{Directive, Head, SignatureVerifier, SignedReceipt};
 use verbund_machine::{AuditRecord, Impact, State};
 use verbund_model::resource::{Cause, ChangeKind, CopyRole, Millis, PlacedCopy, Waiting};
 use verbund_model::{
     Accepted, ClusterName, FindingName, Hash, Outcome, SecretName, TaskName, TicketName, WorkloadName,
 };
-use verbund_texts::Localised;
+use verbund_texts::{Lang, Localised};
 
 use super::concerned;
 use super::listing::{Author, Recorded};
-use crate::exclusion::Unchanged;
-use crate::i18n::{self, Lang};
-use verbund_audit::{Bad, Options, Report, Said, verify_state};
+use crate::members::exclusion::Unchanged;
 
 /// An exclusion, from its directive to the end of the audit log.
 pub struct Exclusion {
@@ -83,7 +82,7 @@ impl Done {
     /// Returns what was done, in the reader's language. The text follows the author's name.
     #[must_use]
     pub fn told(&self) -> &str {
-        if i18n::lang() == Lang::De { &self.told.de } else { &self.told.en }
+        if verbund_texts::lang() == Lang::De { &self.told.de } else { &self.told.en }
     }
 }
 

@@ -8,22 +8,18 @@ use std::ops::Range;
 
 use serde::Serialize;
 use verbund_api::ProblemKind;
+use verbund_audit::{Anchored, Bad, Options, Report, Said, Summary, verify_behind, verify_state};
+use verbund_client::Client;
+use verbund_client::failure::Failure;
 use verbund_identity::{Head, SignatureVerifier, key_id};
 use verbund_machine::{AuditRecord, State};
 use verbund_model::resource::{KeyOwner, Millis};
 use verbund_model::{FederationId, KeyId, SiteName};
-use verbund_texts::Localised;
+use verbund_texts::{Lang, Localised, t, utc};
 
-use super::{RecordCache, concerned, failure, source, told};
-use crate::client::Client;
-use crate::coordinators::called;
-use crate::failure::Failure;
-use crate::i18n::{self, Lang};
-use crate::t;
-use verbund_audit::{Anchored, Bad, Options, Report, Said, Summary, verify_behind, verify_state};
-use verbund_texts::utc;
-
-pub use crate::moment::EntrySelector;
+use super::{RecordCache, concerned, describe, failure, source};
+pub use crate::documents::moment::EntrySelector;
+use crate::members::coordinators::called;
 
 /// The outcome of a command that was not refused.
 const ACCEPTED: &str = "accepted";
@@ -240,7 +236,7 @@ impl Recorded {
             told: String::new(),
             kind,
         };
-        (entry, verbund_texts::both(|| told::told(state, &said)))
+        (entry, verbund_texts::both(|| describe::told(state, &said)))
     }
 
     /// Returns the name of the refusal, if the command was refused.
@@ -254,7 +250,7 @@ impl Recorded {
     pub fn came_of_it(&self) -> Option<String> {
         let title = |name: &str| {
             let known = ProblemKind::ALL.iter().find(|kind| kind.name() == name);
-            known.map_or_else(|| name.to_owned(), |kind| kind.title(i18n::lang()).to_owned())
+            known.map_or_else(|| name.to_owned(), |kind| kind.title(verbund_texts::lang()).to_owned())
         };
         let outcome = self.outcome.as_ref()?;
         Some(self.refused().map_or_else(|| t!("audit-accepted"), |_| t!("audit-refused", refusal = title(outcome))))

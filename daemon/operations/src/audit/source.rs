@@ -8,15 +8,15 @@ use std::sync::Arc;
 use http_body_util::BodyExt as _;
 use tempfile::NamedTempFile;
 use tokio::sync::Mutex;
+use verbund_audit::{Bad, Options, Report, verify};
+use verbund_client::Client;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_keys::AwsVerifier;
 use verbund_keys::files::is_free;
+use verbund_texts::t;
 
 use super::listing::{EntrySelector, Listed};
-use crate::client::Client;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
-use verbund_audit::{Bad, Options, Report, verify};
 
 /// Writes the export up to the index `to`, or up to the newest entry, as it arrives. Fails if the transfer breaks off.
 pub async fn download(client: &Client, to: Option<u64>, manifest: bool, out: &mut impl Write) -> Result<(), Failure> {
@@ -25,7 +25,8 @@ pub async fn download(client: &Client, to: Option<u64>, manifest: bool, out: &mu
 
 async fn copy(mut body: hyper::body::Incoming, out: &mut impl Write) -> Result<(), Failure> {
     while let Some(frame) = body.frame().await {
-        let broken = |error: hyper::Error| Failure::new(t!("audit-broken", reason = crate::failure::chain(&error)));
+        let broken =
+            |error: hyper::Error| Failure::new(t!("audit-broken", reason = verbund_client::failure::chain(&error)));
         if let Ok(bytes) = frame.map_err(broken)?.into_data() {
             out.write_all(&bytes)?;
         }

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use verbund_texts::listed;
+use verbund_texts::{listed, t};
 
 use super::StatusIssue;
-use crate::t;
 
 /// The smallest number of issues that are merged, and the number of workloads that a merged issue names.
 const SEVERAL: usize = 3;

@@ -1,26 +1,27 @@
 //! Placements that need attention: workloads that wait, and clusters whose agents do not answer.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use verbund_api::Status;
 use verbund_api::silence::Silence;
+use verbund_client::failure::Failure;
+use verbund_client::from_resource;
 use verbund_model::resource::{
     Cluster, CopyRole, Evidence, EvidenceReview, EvidenceSubject, Millis, Placement, Waiting,
 };
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, OrgName, SiteName};
+use verbund_texts::{listed, local, t};
 
 use super::causes::merged;
 use super::{StatusIssue, standbys};
-use crate::failure::Failure;
-use crate::former::Former;
-use crate::lists::Lists;
-use crate::review::{Reviewed, find};
-use crate::silence::{self, Silences};
-use crate::unconfirmed::confirmation;
-use crate::{from_resource, placing, t, ticket};
-use verbund_texts::{listed, local};
+use crate::cache::lists::Lists;
+use crate::members::former::Former;
+use crate::members::review::{Reviewed, find};
+use crate::workloads::silence::Silences;
+use crate::workloads::unconfirmed::confirmation;
+use crate::workloads::{placing, silence, ticket};
 
 /// Evidence that expires within this time should be renewed now.
 const ENDING_MS: Millis = 30 * 24 * 60 * 60 * 1000;
@@ -52,7 +53,7 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
     all.extend(unreviewed(&open.changes, lists.own_organisation().await.as_ref()));
     // An older daemon does not know this kind.
     let reviews = lists.all(Kind::EvidenceReview).await.unwrap_or_default();
-    all.extend(ending(&lists.all(Kind::Evidence).await?, &reviews, &former, crate::client::now())?);
+    all.extend(ending(&lists.all(Kind::Evidence).await?, &reviews, &former, verbund_client::now())?);
     if !orphans.is_empty() {
         all.push(StatusIssue::worth(t!("status-placing-orphaned", workloads = listed(orphans))));
     }
@@ -61,8 +62,8 @@ async fn read(lists: &impl Lists, status: &Status) -> Result<Vec<StatusIssue>, F
 
 /// Returns the evidence of members that no longer counts, or soon expires. Workloads that require it then move away.
 fn ending(
-    evidence: &[Rc<Resource>],
-    reviews: &[Rc<Resource>],
+    evidence: &[Arc<Resource>],
+    reviews: &[Arc<Resource>],
     former: &Former,
     now: Millis,
 ) -> Result<Vec<StatusIssue>, Failure> {
@@ -92,16 +93,16 @@ fn ending(
 
 /// Resources that may need a person's attention, as the node lists them.
 struct PlacementLists {
-    placements: Vec<Rc<Placement>>,
-    incidents: Vec<Rc<Resource>>,
-    changes: Vec<Rc<Resource>>,
-    clusters: Vec<Rc<Cluster>>,
+    placements: Vec<Arc<Placement>>,
+    incidents: Vec<Arc<Resource>>,
+    changes: Vec<Arc<Resource>>,
+    clusters: Vec<Arc<Cluster>>,
 }
 
 impl PlacementLists {
     /// Leaves out what former members would have to do, because they no longer can. Returns their workloads, which only
     /// a coordinator can take care of.
-    fn leave_out(&mut self, former: &Former, workloads: &[Rc<Resource>]) -> BTreeSet<String> {
+    fn leave_out(&mut self, former: &Former, workloads: &[Arc<Resource>]) -> BTreeSet<String> {
         let orphans = workloads.iter().filter(|workload| former.owns(workload));
         let orphans: BTreeSet<String> = orphans.map(|workload| workload.metadata.name.clone()).collect();
         self.placements.retain(|placement| !orphans.contains(placement.workload.as_str()));
@@ -112,7 +113,7 @@ impl PlacementLists {
     }
 }
 
-fn of(placements: &[Rc<Placement>], clusters: &[Rc<Cluster>], silences: &Silences) -> Vec<StatusIssue> {
+fn of(placements: &[Arc<Placement>], clusters: &[Arc<Cluster>], silences: &Silences) -> Vec<StatusIssue> {
     // A workload that runs only on clusters that do not answer is counted there, because that is the only cause.
     let (unknown, known): (Vec<_>, Vec<_>) = placements
         .iter()
@@ -159,8 +160,8 @@ fn only_silent<'a>(placement: &'a Placement, silences: &Silences) -> Option<&'a 
 }
 
 /// Returns true if an incident already reports that a workload waits for a person.
-fn is_told(placement: &Placement, incidents: &[Rc<Resource>]) -> bool {
-    let tells = |incident: &Rc<Resource>| {
+fn is_told(placement: &Placement, incidents: &[Arc<Resource>]) -> bool {
+    let tells = |incident: &Arc<Resource>| {
         ticket::is_open(incident)
             && incident.status["awaits"].is_object()
             && incident.spec["workload"] == placement.workload.as_str()
@@ -169,8 +170,8 @@ fn is_told(placement: &Placement, incidents: &[Rc<Resource>]) -> bool {
 }
 
 /// Returns the decisions that people must make. Nothing moves until then.
-fn awaited(incidents: &[Rc<Resource>]) -> Vec<StatusIssue> {
-    let decision = |incident: &Rc<Resource>| {
+fn awaited(incidents: &[Arc<Resource>]) -> Vec<StatusIssue> {
+    let decision = |incident: &Arc<Resource>| {
         let decision = ticket::awaits(incident)?;
         let cell = |field: &str| incident.spec[field].as_str().unwrap_or_default().to_owned();
         let (workload, name) = (cell("workload"), incident.metadata.name.as_str());
@@ -188,10 +189,10 @@ fn awaited(incidents: &[Rc<Resource>]) -> Vec<StatusIssue> {
 }
 
 /// Reports emergency changes that have not been reviewed. Only the organisation that runs a workload can close its changes.
-fn unreviewed(changes: &[Rc<Resource>], own: Option<&OrgName>) -> Option<StatusIssue> {
-    let is = |change: &&Rc<Resource>| change.status["kind"] == "emergency" && change.status["closed"] == false;
-    let open: Vec<&Rc<Resource>> = changes.iter().filter(is).collect();
-    let is_mine = |change: &&&Rc<Resource>| own.is_some_and(|own| change.spec["organisation"] == own.as_str());
+fn unreviewed(changes: &[Arc<Resource>], own: Option<&OrgName>) -> Option<StatusIssue> {
+    let is = |change: &&Arc<Resource>| change.status["kind"] == "emergency" && change.status["closed"] == false;
+    let open: Vec<&Arc<Resource>> = changes.iter().filter(is).collect();
+    let is_mine = |change: &&&Arc<Resource>| own.is_some_and(|own| change.spec["organisation"] == own.as_str());
     let first = open.iter().find(is_mine).or(open.first())?;
     let (count, mine) = (open.len(), is_mine(&first));
     let first = first.metadata.name.clone();
@@ -265,18 +266,18 @@ mod tests {
 
     use super::*;
 
-    fn resource(kind: Kind, name: &str, spec: Value, status: Value) -> Rc<Resource> {
+    fn resource(kind: Kind, name: &str, spec: Value, status: Value) -> Arc<Resource> {
         let at = "2026-11-22T16:04:31.000Z";
         let metadata = json!({ "name": name, "resourceVersion": 1, "created": at, "changed": at });
         let whole = json!({ "apiVersion": "verbund.de/v1", "kind": kind, "metadata": metadata, "spec": spec, "status": status });
-        Rc::new(serde_json::from_value(whole).unwrap())
+        Arc::new(serde_json::from_value(whole).unwrap())
     }
 
-    fn typed<T: DeserializeOwned>(resource: &Resource) -> Rc<T> {
-        Rc::new(from_resource(resource).unwrap())
+    fn typed<T: DeserializeOwned>(resource: &Resource) -> Arc<T> {
+        Arc::new(from_resource(resource).unwrap())
     }
 
-    fn cluster(measured: Millis, ready: bool) -> Rc<Cluster> {
+    fn cluster(measured: Millis, ready: bool) -> Arc<Cluster> {
         let seen = json!({ "measured": measured, "kubernetes": { "major": 1, "minor": 34 }, "kinds": [],
             "storageClasses": [], "ingressClasses": [], "allocatable": {}, "foreign": {}, "ready": ready,
             "impairment": if ready { "" } else { "no nodes" } });
@@ -286,7 +287,7 @@ mod tests {
         typed(&resource(Kind::Cluster, "nord-a", spec, status))
     }
 
-    fn placement(waiting: Value, copies: Value) -> Rc<Placement> {
+    fn placement(waiting: Value, copies: Value) -> Arc<Placement> {
         let status = json!({ "epoch": 1, "copies": copies, "waiting": waiting, "cause": "applied", "home": null, "change": "chg-1" });
         typed(&resource(Kind::Placement, "kfz", json!({ "workload": "kfz", "target": null }), status))
     }
@@ -294,7 +295,7 @@ mod tests {
     struct Silent;
 
     impl Lists for Silent {
-        async fn all(&self, _: Kind) -> Result<Vec<Rc<Resource>>, Failure> {
+        async fn all(&self, _: Kind) -> Result<Vec<Arc<Resource>>, Failure> {
             Err(Failure::new("no site answers"))
         }
     }
@@ -373,7 +374,7 @@ mod tests {
             Former { sites: ["nord".parse().unwrap()].into(), organisations: ["lgln".parse().unwrap()].into() };
         assert_eq!(open.leave_out(&former, &workloads), ["kfz".to_owned()].into());
         assert!(open.placements.is_empty() && open.clusters.is_empty(), "an excluded site's lease stays closed");
-        let left = |all: &[Rc<Resource>]| all.iter().map(|one| one.metadata.name.clone()).collect::<Vec<_>>();
+        let left = |all: &[Arc<Resource>]| all.iter().map(|one| one.metadata.name.clone()).collect::<Vec<_>>();
         assert_eq!((left(&open.incidents), left(&open.changes)), (vec!["dataport".into()], vec!["dataport".into()]));
     }
 
@@ -400,7 +401,8 @@ mod tests {
         let waits = placement(json!("person"), json!([]));
         assert!(is_told(&waits, &all) && !is_told(&waits, &all[..2]));
         assert!(!is_told(&placement(json!("notPlaceable"), json!([])), &all));
-        let many: Vec<Rc<Resource>> = (0..14).map(|n| incident(&format!("inc-{n}"), decision.clone(), false)).collect();
+        let many: Vec<Arc<Resource>> =
+            (0..14).map(|n| incident(&format!("inc-{n}"), decision.clone(), false)).collect();
         let found = awaited(&many);
         assert!(found.len() == 1 && found[0].text.starts_with("14 workloads"), "{found:?}");
     }
@@ -454,7 +456,7 @@ mod tests {
 
     #[test]
     fn waiting_workloads_are_reported() {
-        let told = |waiting, copies, clusters: &[Rc<Cluster>]| {
+        let told = |waiting, copies, clusters: &[Arc<Cluster>]| {
             of(&[placement(waiting, copies)], clusters, &Silences::default()).pop().unwrap()
         };
         let fence = || json!({ "fence": { "cluster": "nord-a" } });

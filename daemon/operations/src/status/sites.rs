@@ -6,10 +6,9 @@ use verbund_join::CA_ENDED;
 use verbund_join::client::CLOCKS_DIFFER;
 use verbund_model::resource::Standing;
 use verbund_model::view::Kind;
+use verbund_texts::{age, local, t};
 
 use super::StatusIssue;
-use crate::t;
-use verbund_texts::{age, local};
 
 /// Returns what is wrong with sites, or needs attention. With `no_quorum`, nothing can be changed, so no node can be replaced.
 pub(super) fn issues(status: &Status, no_quorum: bool) -> Vec<StatusIssue> {
@@ -85,9 +84,9 @@ fn silent(site: &SiteStatus, node: &NodeStatus, no_quorum: bool) -> String {
 #[cfg(test)]
 mod tests {
     use serde_json::json;
+    use verbund_texts::Lang;
 
     use super::*;
-    use crate::i18n::{self, Lang};
 
     /// Returns a status in which nord answers. The only node of sued was last heard `seen` milliseconds ago.
     fn status(seen: Option<u64>, lost: serde_json::Value, started: bool) -> Status {
@@ -156,7 +155,8 @@ mod tests {
         let found = issues(&status(None, json!(null), true), true);
         assert!(!found[0].text.contains("node replace"), "{found:?}");
         for lang in [Lang::En, Lang::De] {
-            let text = i18n::text_in(lang, "status-not-started", &[("node", "0.2".into()), ("site", "sued".into())]);
+            let text =
+                verbund_texts::text_in(lang, "status-not-started", &[("node", "0.2".into()), ("site", "sued".into())]);
             assert!(text.contains("0.2") && text.contains("verbund serve") && !text.contains("node replace"), "{text}");
         }
     }

@@ -2,25 +2,25 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
+use verbund_client::failure::Failure;
 use verbund_model::WorkloadName;
 use verbund_model::resource::{Cluster, CopyRole, Placement};
 use verbund_model::view::Kind;
+use verbund_texts::t;
 
 use super::StatusIssue;
 use super::causes::merged;
-use crate::failure::Failure;
-use crate::lists::Lists;
-use crate::silence::Silences;
-use crate::standby::{Check, Facts, Outline, Readiness, assess};
-use crate::t;
+use crate::cache::lists::Lists;
+use crate::workloads::silence::Silences;
+use crate::workloads::standby::{Check, Facts, Outline, Readiness, assess};
 
 /// Returns the gaps of standbys, one issue for each kind of gap.
 pub(super) async fn issues(
     lists: &impl Lists,
-    placements: &[Rc<Placement>],
-    clusters: Vec<Rc<Cluster>>,
+    placements: &[Arc<Placement>],
+    clusters: Vec<Arc<Cluster>>,
     silences: Silences,
 ) -> Result<Vec<StatusIssue>, Failure> {
     let issue = |(workload, check): (WorkloadName, Check)| {
@@ -35,15 +35,15 @@ pub(super) async fn issues(
 /// Returns the worst gap of each workload that runs. Workloads that wait for something are reported for that.
 pub async fn gaps(
     lists: &impl Lists,
-    placements: &[Rc<Placement>],
-    clusters: Vec<Rc<Cluster>>,
+    placements: &[Arc<Placement>],
+    clusters: Vec<Arc<Cluster>>,
     silences: Silences,
 ) -> Result<BTreeMap<WorkloadName, Check>, Failure> {
-    let runs = |placement: &&Rc<Placement>| {
+    let runs = |placement: &&Arc<Placement>| {
         let mut active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
         placement.waiting.is_none() && active.any(|copy| silences.of_cluster(&copy.cluster).is_none())
     };
-    let running: Vec<Rc<Placement>> = placements.iter().filter(runs).cloned().collect();
+    let running: Vec<Arc<Placement>> = placements.iter().filter(runs).cloned().collect();
     if running.is_empty() {
         return Ok(BTreeMap::new());
     }

@@ -1,25 +1,25 @@
 //! Matters that wait for a person's decision: requests for admission, proposals, exceptions, evidence, tasks and orders.
 
 use std::collections::BTreeSet;
-use std::rc::Rc;
+use std::sync::Arc;
 
+use verbund_client::failure::Failure;
+use verbund_client::from_resource;
 use verbund_identity::key_id;
 use verbund_join::counted;
 use verbund_model::resource::{Action, Admission, Exception, Federation, Proposal, RecordedDirective};
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_model::{KeyId, OrgName};
+use verbund_texts::{listed, t};
 
-use crate::admission::open_requests;
-use crate::coordinators::CoordinatorNames;
-use crate::directive::sealed::Draft;
-use crate::directive::{drafted, is_carried_out, overtaken};
-use crate::failure::Failure;
-use crate::lists::Lists;
-use crate::order::Due;
-use crate::proposal::{act, tally};
-use crate::review::{Reviewed, find};
-use crate::{from_resource, t};
-use verbund_texts::listed;
+use crate::cache::lists::Lists;
+use crate::members::admission::open_requests;
+use crate::members::coordinators::CoordinatorNames;
+use crate::members::directive::sealed::Draft;
+use crate::members::directive::{drafted, is_carried_out, overtaken};
+use crate::members::proposal::{act, tally};
+use crate::members::review::{Reviewed, find};
+use crate::services::order::Due;
 
 /// Everything that waits for a person's decision.
 #[derive(Default)]
@@ -76,9 +76,9 @@ impl Waiting {
             proposals: proposals(lists, &federation).await.unwrap_or_default(),
             exceptions: exceptions(lists, &federation).await.unwrap_or_default(),
             evidence: evidence(lists, decides).await.unwrap_or_default(),
-            tasks: crate::task::open(lists, decides).await.unwrap_or_default(),
-            orders: crate::order::waiting(lists).await.unwrap_or_default(),
-            order_key: crate::order::key::waiting(lists).await.unwrap_or_default(),
+            tasks: crate::members::task::open(lists, decides).await.unwrap_or_default(),
+            orders: crate::services::order::waiting(lists).await.unwrap_or_default(),
+            order_key: crate::services::order::key::waiting(lists).await.unwrap_or_default(),
             upgrade: None,
         }
     }
@@ -141,7 +141,7 @@ async fn evidence(lists: &impl Lists, mine: bool) -> Result<Vec<Waits>, Failure>
 async fn exceptions(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits>, Failure> {
     let mut all = Vec::new();
     for resource in lists.all(Kind::Exception).await? {
-        let Some(have) = crate::exception::waiting(&resource)? else { continue };
+        let Some(have) = crate::members::exception::waiting(&resource)? else { continue };
         let cell = |field: &str| resource.spec[field].as_str().unwrap_or("-").to_owned();
         let command = format!("verbund approve exception {}", resource.metadata.name);
         let (rule, workload) = (cell("rule"), cell("workload"));
@@ -171,7 +171,7 @@ async fn sealed(lists: &impl Lists, federation: &Federation) -> Result<Vec<Waits
         return Ok(Vec::new());
     }
     let drafts = Draft::read(lists).await?;
-    let recorded: Vec<Rc<RecordedDirective>> =
+    let recorded: Vec<Arc<RecordedDirective>> =
         if drafts.is_empty() { Vec::new() } else { lists.all_typed(Kind::Directive).await? };
     let waits = |draft: &Draft| {
         let (signers, hash) = (draft.signers(), draft.name.short());
@@ -202,8 +202,8 @@ pub const fn format_of(proposal: &Proposal) -> Option<u32> {
 
 /// Returns the proposals that can still be approved: not carried out, and made under the current set of coordinators.
 fn open(
-    proposals: &[Rc<Resource>],
-    recorded: &[Rc<Resource>],
+    proposals: &[Arc<Resource>],
+    recorded: &[Arc<Resource>],
     federation: &Federation,
     names: &CoordinatorNames,
     (me, own): &(Option<KeyId>, Option<OrgName>),
@@ -290,7 +290,7 @@ mod tests {
             }))
             .unwrap()
         };
-        let all = [proposal(2, false), proposal(2, true), proposal(1, false)].map(Rc::new);
+        let all = [proposal(2, false), proposal(2, true), proposal(1, false)].map(Arc::new);
         let names = CoordinatorNames::default();
         let open = |me: Option<&PublicKey>| open(&all, &[], &federation, &names, &(me.map(key_id), None)).unwrap();
         let all = open(None);

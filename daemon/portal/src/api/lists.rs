@@ -8,9 +8,9 @@ use verbund_client::{escape, from_resource, now};
 use verbund_model::CatalogueName;
 use verbund_model::catalogue::MonthlyStatement;
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::catalogue::Entry;
-use verbund_operations::catalogue::facts::Known;
-use verbund_operations::order::{Found, statement};
+use verbund_operations::services::catalogue::Entry;
+use verbund_operations::services::catalogue::facts::Known;
+use verbund_operations::services::order::{Found, statement};
 use verbund_texts::t;
 use verbund_view::focus;
 

@@ -6,9 +6,10 @@ use verbund_client::failure::Failure;
 use verbund_client::now;
 use verbund_model::catalogue::{OrderName, OrderStep};
 use verbund_model::view::Kind;
-use verbund_operations::order::customer::OrderSpec;
-use verbund_operations::order::key::OrderKeys;
-use verbund_operations::order::{self, Due, Found, fulfil};
+use verbund_operations::services::order;
+use verbund_operations::services::order::customer::OrderSpec;
+use verbund_operations::services::order::key::OrderKeys;
+use verbund_operations::services::order::{Due, Found, fulfil};
 use verbund_texts::t;
 
 use super::wire::{NewOrder, Order, OrderPatch, Provided, Reason, StepQuery, Usage};

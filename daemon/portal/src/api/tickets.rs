@@ -6,8 +6,8 @@ use verbund_client::failure::Failure;
 use verbund_model::catalogue::ServiceOrder;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Command, OrgName, TicketName};
-use verbund_operations::lists::Lists as _;
-use verbund_operations::mirror::Mirror;
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::cache::mirror::Mirror;
 use verbund_texts::t;
 
 use super::lists::Listed;

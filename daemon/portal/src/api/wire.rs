@@ -11,11 +11,11 @@ use verbund_model::local::Month;
 use verbund_model::resource::{ChangeTicket, Incident};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{CatalogueName, Hash, OrgName, PlanName, SiteName, TicketName, UnitName};
-use verbund_operations::catalogue::facts::Facts;
-use verbund_operations::order::Found;
-use verbund_operations::order::key::OrderKeys;
-use verbund_operations::order::request::OrderRequest;
-use verbund_operations::order::sealed::Access;
+use verbund_operations::services::catalogue::facts::Facts;
+use verbund_operations::services::order::Found;
+use verbund_operations::services::order::key::OrderKeys;
+use verbund_operations::services::order::request::OrderRequest;
+use verbund_operations::services::order::sealed::Access;
 use verbund_texts::utc;
 
 pub const MAX_PAGE: usize = 500;

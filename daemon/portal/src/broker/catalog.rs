@@ -1,7 +1,7 @@
 //! The services and plans that a broker offers. Its platforms expect that no person must approve, and that they can delete
 //! an instance at any time.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use http::StatusCode;
 use serde_json::{Value, json};
@@ -13,8 +13,8 @@ use verbund_model::catalogue::{Approval, Decimal, LifeCycle, Offer, OfferVersion
 use verbund_model::resource::Organisation;
 use verbund_model::view::Kind;
 use verbund_model::{CatalogueName, PlanName};
-use verbund_operations::catalogue::Entry;
-use verbund_operations::order::key;
+use verbund_operations::services::catalogue::Entry;
+use verbund_operations::services::order::key;
 use verbund_texts::t;
 
 use crate::exchange::{Call, Reply};
@@ -35,7 +35,7 @@ fn plans(offer: &Offer) -> impl Iterator<Item = &ServicePlan> {
 }
 
 /// Returns the entries that can be ordered here.
-fn offered(call: &Call<'_>) -> impl Iterator<Item = (Rc<Entry>, Rc<Offer>)> {
+fn offered(call: &Call<'_>) -> impl Iterator<Item = (Arc<Entry>, Arc<Offer>)> {
     let (mirror, now) = (&call.portal.mirror, now());
     mirror.typed::<Entry>(Kind::CatalogueEntry).into_iter().filter_map(move |entry| {
         let offer =
@@ -65,7 +65,7 @@ pub fn find(call: &Call<'_>, service: &str, plan: &str) -> Result<(CatalogueName
 pub async fn all(call: &Call<'_>) -> Result<Reply, Failure> {
     // The mirror does not notice that the client's key was revoked.
     key::user(call.client()).await?;
-    let service = |(entry, offer): (Rc<Entry>, Rc<Offer>)| {
+    let service = |(entry, offer): (Arc<Entry>, Arc<Offer>)| {
         json!({
             "id": id(call, &entry.name, None),
             "name": entry.name,

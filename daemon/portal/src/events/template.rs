@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde_json::Value;
 use verbund_client::failure::Failure;
-use verbund_operations::apply;
+use verbund_operations::workloads::apply;
 use verbund_texts::t;
 
 pub struct Template(Value);

@@ -20,7 +20,7 @@ pub enum OrgCommand {
         display_name: Option<String>,
         #[arg(long = "role", value_name = "ROLE", value_parser = org_role, add = ArgValueCandidates::new(super::candidates::org_roles))]
         roles: Vec<OrgRole>,
-        #[arg(long, value_name = "USER", default_value = verbund_operations::found::ADMINISTRATOR)]
+        #[arg(long, value_name = "USER", default_value = verbund_site::found::ADMINISTRATOR)]
         administrator: UserId,
         #[arg(long, value_name = "KEY|FILE", value_parser = public_key)]
         administrator_key: PublicKey,

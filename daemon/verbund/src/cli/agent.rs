@@ -8,7 +8,7 @@ use clap::{Args, Subcommand};
 use verbund_config::{LogFormat, LogLevel};
 use verbund_model::resource::{ApiKind, Confidentiality, Coordinates, Network, Operator, Schutzbedarf, Stage, Zone};
 use verbund_model::{ClusterName, SiteName};
-use verbund_operations::values::coordinates;
+use verbund_operations::documents::values::coordinates;
 
 /// `agent`
 #[derive(Subcommand)]
@@ -76,7 +76,10 @@ pub struct GuardUser(pub Option<NonZeroU32>);
 fn guard_user(text: &str) -> Result<GuardUser, String> {
     match text {
         "cluster" => Ok(GuardUser(None)),
-        _ => text.parse().map(|user| GuardUser(Some(user))).map_err(|_| crate::t!("agent-no-guard-user", got = text)),
+        _ => text
+            .parse()
+            .map(|user| GuardUser(Some(user)))
+            .map_err(|_| verbund_texts::t!("agent-no-guard-user", got = text)),
     }
 }
 
@@ -138,7 +141,7 @@ macro_rules! words {
                 let all = <$type>::ALL;
                 let words = || all.iter().map(|word| word.as_str()).collect::<Vec<_>>().join(", ");
                 let found = all.iter().find(|word| word.as_str() == text).copied();
-                found.ok_or_else(|| crate::t!("words-role", got = text, all = words()))
+                found.ok_or_else(|| verbund_texts::t!("words-role", got = text, all = words()))
             }
         )*
     };
@@ -155,7 +158,8 @@ words! {
 
 fn label(text: &str) -> Result<(String, String), String> {
     let pair = text.split_once('=').filter(|(key, _)| !key.is_empty());
-    pair.map(|(key, value)| (key.to_owned(), value.to_owned())).ok_or_else(|| crate::t!("agent-no-label", got = text))
+    pair.map(|(key, value)| (key.to_owned(), value.to_owned()))
+        .ok_or_else(|| verbund_texts::t!("agent-no-label", got = text))
 }
 
 /// `v1/Namespace` or `apiextensions.k8s.io/v1/CustomResourceDefinition`.
@@ -164,10 +168,10 @@ fn api_kind(text: &str) -> Result<ApiKind, String> {
     let (group, version, kind) = match parts[..] {
         [version, kind] => ("", version, kind),
         [group, version, kind] => (group, version, kind),
-        _ => return Err(crate::t!("agent-no-kind", got = text)),
+        _ => return Err(verbund_texts::t!("agent-no-kind", got = text)),
     };
     if version.is_empty() || kind.is_empty() {
-        return Err(crate::t!("agent-no-kind", got = text));
+        return Err(verbund_texts::t!("agent-no-kind", got = text));
     }
     Ok(ApiKind { group: group.to_owned(), version: version.to_owned(), kind: kind.to_owned() })
 }

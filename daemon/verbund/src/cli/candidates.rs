@@ -1,10 +1,9 @@
 //! Shell completions for arguments with known values.
 
 use clap_complete::CompletionCandidate;
+use verbund_client::context::Contexts;
+use verbund_client::paths::Paths;
 use verbund_model::resource::{Group, LAENDER, Suite, TimingsProfile};
-
-use crate::context::Contexts;
-use crate::paths::Paths;
 
 pub fn kinds() -> Vec<CompletionCandidate> {
     verbund_texts::kinds().into_iter().map(CompletionCandidate::new).collect()

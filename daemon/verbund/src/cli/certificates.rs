@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use verbund_operations::local_site::LocalSite;
+use verbund_client::failure::Failure;
+use verbund_site::local_site::LocalSite;
 
 use super::{ConfigFile, Confirm, HashPrefix};
-use crate::failure::Failure;
 
 /// Where a site's keys are.
 #[derive(Args, Clone)]

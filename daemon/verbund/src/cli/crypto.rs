@@ -5,8 +5,7 @@ use clap_complete::ArgValueCandidates;
 use verbund_model::resource::{Group, Suite};
 use verbund_model::{Algorithm, NodeId};
 
-use super::Confirm;
-use super::candidates;
+use super::{Confirm, candidates};
 
 /// `crypto`
 #[derive(Subcommand)]

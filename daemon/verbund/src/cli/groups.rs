@@ -1,9 +1,7 @@
 //! Groups of commands in the main help, the most frequent ones first.
 
 use clap::Command;
-
-use crate::i18n;
-use crate::t;
+use verbund_texts::t;
 
 /// The groups, each with its commands. All other commands still work, and are hidden.
 const GROUPS: &[(&str, &[&str])] = &[
@@ -35,7 +33,7 @@ pub fn grouped(root: Command) -> Command {
     let width = GROUPS.iter().flat_map(|(_, names)| *names).map(|name| name.len()).max().unwrap_or(0);
     let mut text = String::new();
     for (heading, names) in GROUPS {
-        text += &format!("{header}{}:{header:#}\n", i18n::text(heading, &[]));
+        text += &format!("{header}{}:{header:#}\n", verbund_texts::text(heading, &[]));
         for command in names.iter().filter_map(|name| find(name)) {
             let about = command.get_about().map(ToString::to_string).unwrap_or_default();
             text += &format!("  {:width$}  {about}\n", command.get_name());
@@ -70,7 +68,7 @@ mod tests {
     #[test]
     fn main_help_shows_groups_and_options() {
         let help = super::super::command().render_help().to_string();
-        for part in [&i18n::text("help-group-node", &[]), "  failover ", "--context", &t!("help-options")] {
+        for part in [&verbund_texts::text("help-group-node", &[]), "  failover ", "--context", &t!("help-options")] {
             assert!(help.contains(part), "{part}: {help}");
         }
     }

@@ -9,13 +9,12 @@
 use clap::{Arg, ArgAction, Command, CommandFactory as _};
 use verbund_config::FIELDS;
 use verbund_model::resource::LAENDER;
+use verbund_texts::t;
 
 use super::Cli;
 use super::grammar::{self, ACCEPT};
 use super::groups::grouped;
 use super::values::{deletable, org_roles, user_roles};
-use crate::i18n;
-use crate::t;
 
 /// Returns the command line with its texts.
 #[must_use]
@@ -80,13 +79,13 @@ pub(super) fn command_id(words: &str) -> String {
     let named = |words: &str| format!("help-{}", words.replace(' ', "-"));
     match words {
         "" => "help".to_owned(),
-        _ if i18n::exists(&named(words)) => named(words),
+        _ if verbund_texts::exists(&named(words)) => named(words),
         _ => named(grammar::defined_as(words)),
     }
 }
 
 fn localise(command: Command, words: &str) -> Command {
-    let about = i18n::text(&command_id(words), &[]);
+    let about = verbund_texts::text(&command_id(words), &[]);
     // Lists of commands show the first sentence.
     let (short, is_long) = about.split_once(". ").map_or((about.as_str(), false), |(first, _)| (first, true));
     // Options have the texts of the command that defines them.
@@ -152,7 +151,7 @@ fn localise_argument(arg: Arg, id: &str) -> Arg {
 /// Describes each value of `--accept` that the command supports.
 fn accepted(arg: &Arg) -> String {
     let values = arg.get_possible_values();
-    let meanings = values.iter().map(|value| i18n::text(&format!("help-accept-{}", value.get_name()), &[]));
+    let meanings = values.iter().map(|value| verbund_texts::text(&format!("help-accept-{}", value.get_name()), &[]));
     meanings.collect::<Vec<_>>().join(" ")
 }
 
@@ -160,7 +159,7 @@ fn accepted(arg: &Arg) -> String {
 pub fn value_name(name: &str) -> String {
     let word = |word: &str| {
         let id = format!("value-{}", word.to_lowercase());
-        if i18n::exists(&id) { i18n::text(&id, &[]) } else { word.to_owned() }
+        if verbund_texts::exists(&id) { verbund_texts::text(&id, &[]) } else { word.to_owned() }
     };
     let (mut text, mut rest) = (String::new(), name);
     while let Some(end) = rest.find([':', '=', '/', '|', ',']) {
@@ -180,8 +179,8 @@ fn help_text(id: &str) -> String {
         ("userRoles", user_roles().to_vec()),
         ("laender", LAENDER.to_vec()),
     ];
-    let values = values.map(|(name, all)| (name, i18n::Arg::from(all.join(", "))));
-    i18n::text(id, &values)
+    let values = values.map(|(name, all)| (name, verbund_texts::Arg::from(all.join(", "))));
+    verbund_texts::text(id, &values)
 }
 
 /// Returns the id of an argument's text.
@@ -192,7 +191,7 @@ pub(super) fn argument_id(arg: &Arg, command: &str) -> String {
     }
     // A common option can have another text for a command where it means something else.
     let own = format!("{command}_{name}");
-    if GLOBAL.contains(&name.as_str()) && !i18n::exists(&own) { format!("help_{name}") } else { own }
+    if GLOBAL.contains(&name.as_str()) && !verbund_texts::exists(&own) { format!("help_{name}") } else { own }
 }
 
 /// Options with the same meaning in most commands.

@@ -32,11 +32,6 @@ mod usage;
 
 use std::path::PathBuf;
 
-use clap::{Args, Parser, Subcommand};
-use clap_complete::ArgValueCandidates;
-use verbund_keys::PassphraseSource;
-use verbund_operations::values;
-
 pub use admin::{NodeCommand, OrgCommand, PolicyCommand, ProposalCommand, RoleCommand, UserCommand};
 pub use agent::{AgentCommand, AgentRun, ClusterAdd, ClusterEnrol, Facts};
 pub use alarm::{AlarmClear, AlarmCommand};
@@ -45,6 +40,8 @@ pub use backup::{BackupCommand, BackupRestore};
 pub use ceremony::{Ceremony, CeremonyKind};
 pub use certificates::{KeysRevoke, RevocationReason, SiteDirectory};
 pub use check::Check;
+use clap::{Args, Parser, Subcommand};
+use clap_complete::ArgValueCandidates;
 pub use coordinator::{AppointCommand, CoordinatorCommand};
 pub use crypto::{CryptoApply, CryptoChange, CryptoCommand};
 pub use dash::misplaced as misplaced_dash;
@@ -71,9 +68,11 @@ pub use rotation::{CaStep, RootStep, RotateCa, RotateCommand, RotateRoot, Rotate
 pub use secret::{SecretCommand, SecretReseal, SecretSet};
 pub use task::TaskCommand;
 pub use usage::explain;
-pub use verbund_operations::duration::Span;
-pub use verbund_operations::moment::{EntrySelector, Until};
-pub use verbund_operations::prefix::HashPrefix;
+use verbund_keys::PassphraseSource;
+pub use verbund_operations::documents::duration::Span;
+pub use verbund_operations::documents::moment::{EntrySelector, Until};
+pub use verbund_operations::documents::prefix::HashPrefix;
+use verbund_operations::documents::values;
 
 use crate::output::Format;
 

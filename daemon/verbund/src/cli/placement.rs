@@ -8,8 +8,8 @@ use clap::{Args, Subcommand};
 use clap_complete::ArgValueCandidates;
 use verbund_model::resource::{Network, TimingsProfile};
 use verbund_model::{ClusterName, EvidenceName, ExceptionName, OrgName, SiteName, TicketName, WorkloadName};
-use verbund_operations::apply;
-use verbund_operations::next_step::quoted;
+use verbund_operations::shell::quoted;
+use verbund_operations::workloads::apply;
 
 use super::agent::{ClusterAdd, ClusterEnrol};
 use super::{Confirm, Span, Until};

@@ -6,9 +6,9 @@ use std::str::FromStr;
 use clap::{Args, Subcommand};
 use verbund_model::SiteName;
 use verbund_model::resource::Absence;
+use verbund_texts::t;
 
 use super::Confirm;
-use crate::t;
 
 /// `recover`
 #[derive(Subcommand)]

@@ -5,7 +5,6 @@ use clap::Command;
 use super::grammar::defined_as;
 use super::localise::{argument_id, command_id};
 use super::*;
-use crate::i18n;
 
 fn walk(command: &Command, words: &str, visit: &mut impl FnMut(&str)) {
     visit(&command_id(words));
@@ -27,7 +26,7 @@ fn clap_accepts_the_commands() {
 fn commands_and_options_have_help_texts() {
     let mut missing = Vec::new();
     walk(&command(), "", &mut |id| {
-        if i18n::find(id).is_none() {
+        if verbund_texts::find(id).is_none() {
             missing.push(id.to_owned());
         }
     });
@@ -41,7 +40,10 @@ fn common_options_can_have_their_own_help() {
     let mut root = command();
     let node = root.find_subcommand_mut("node").unwrap().find_subcommand_mut("add").unwrap();
     let help = node.render_help().to_string();
-    assert!(help.contains(&i18n::text("help-node-add_data-dir", &[])) && !help.contains("/var/lib/verbund"), "{help}");
+    assert!(
+        help.contains(&verbund_texts::text("help-node-add_data-dir", &[])) && !help.contains("/var/lib/verbund"),
+        "{help}"
+    );
     let help = root.find_subcommand_mut("init").unwrap().render_help().to_string();
     assert!(help.contains("/var/lib/verbund"), "{help}");
 }
@@ -55,7 +57,7 @@ fn help_is_in_the_language_of_the_process() {
         .unwrap()
         .render_help()
         .to_string();
-    assert!(help.contains("--fingerprint") && help.contains(&i18n::text("help-site-approve", &[])), "{help}");
+    assert!(help.contains("--fingerprint") && help.contains(&verbund_texts::text("help-site-approve", &[])), "{help}");
     assert!(!help.contains("Print help\n"), "{help}");
 }
 

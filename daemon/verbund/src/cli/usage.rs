@@ -5,10 +5,10 @@ use std::path::Path;
 
 use clap::Arg;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use verbund_operations::next_step::quoted;
+use verbund_operations::shell::quoted;
+use verbund_texts::t;
 
 use super::{value_name, values};
-use crate::t;
 
 /// Explains the error of a command line and suggests the one that was probably meant. Returns `None` for help and version,
 /// and for errors without a text here.

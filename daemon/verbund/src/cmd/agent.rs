@@ -14,17 +14,18 @@ use verbund_agent::{
 use verbund_agent_core::{Driver, PullPolicy};
 use verbund_agent_kube::{Election, KubeDriver, Registries, SiteRegistry};
 use verbund_agent_simulated::{Shape, Simulated};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_config::Log;
 use verbund_keys::{Asking, Signer};
-use verbund_operations::{cluster, web};
+use verbund_operations::web;
+use verbund_operations::workloads::cluster;
 use verbund_serve::stop_signal;
+use verbund_texts::t;
 use verbund_tls::Dialer;
 
 use crate::app::App;
 use crate::cli::{AgentCommand, AgentRun};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: AgentCommand) -> Result<Exit, Failure> {
     match command {

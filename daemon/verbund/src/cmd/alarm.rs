@@ -4,15 +4,15 @@
 use std::time::Duration;
 
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_node::KeptAlarms;
 use verbund_operations::status;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::{AlarmClear, AlarmCommand};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// How long to wait for a running daemon, which looks for requests each second.
 const CLEAR_TIMEOUT: Duration = Duration::from_secs(5);

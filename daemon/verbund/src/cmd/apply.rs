@@ -4,23 +4,22 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use serde_json::json;
-use verbund_client::read_all;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, read_all, say};
 use verbund_model::resource::{Cluster, CopyRole, Placement, Waiting};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, WorkloadName};
-use verbund_operations::apply::{Applied, FileDocument, How, RequestedChanges, in_files};
-use verbund_operations::document::Origin;
-use verbund_operations::moves::unfit_standbys;
-use verbund_operations::placing;
+use verbund_operations::documents::document::Origin;
+use verbund_operations::workloads::apply::{Applied, FileDocument, How, RequestedChanges, in_files};
+use verbund_operations::workloads::moves::unfit_standbys;
+use verbund_operations::workloads::placing;
+use verbund_texts::t;
 use verbund_view::Table;
 
 use super::volumes;
 use crate::app::App;
 use crate::cli::{Apply, Plan, Render};
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, apply: Apply) -> Result<Exit, Failure> {
     if apply.dry_run {

@@ -1,11 +1,10 @@
 //! Shows which copies of a workload did not answer.
 
 use verbund_api::wire::{Answers, CopyFound};
-use verbund_operations::asking::failed;
-
-use crate::client::say;
-use crate::exit::Exit;
-use crate::t;
+use verbund_client::exit::Exit;
+use verbund_client::say;
+use verbund_operations::workloads::query::failed;
+use verbund_texts::t;
 
 /// Prints which copies did not answer. Returns an error only if none answered.
 pub fn tell<T>(answers: &Answers<T>) -> Exit {

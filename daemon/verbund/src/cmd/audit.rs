@@ -8,18 +8,17 @@ use std::path::Path;
 use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};
 use verbund_audit::{Anchored, Options, Report, verify};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_keys::AwsVerifier;
 use verbund_keys::files::is_free;
-use verbund_texts::{age, local, utc};
+use verbund_operations::audit::{export, failure, open, verified};
+use verbund_texts::{age, local, t, utc};
 use verbund_view::Table;
 
 use crate::app::App;
-use crate::audit::{export, failure, open, verified};
 use crate::cli::{AuditCommand, AuditExport, AuditVerify};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: AuditCommand) -> Result<Exit, Failure> {
     match command {
@@ -122,7 +121,7 @@ pub(super) fn judge(args: &AuditVerify, report: &Report) -> Result<Exit, Failure
     for (node, index) in &report.dissent {
         warn(t!("audit-dissent", node = node.to_string(), index = *index));
     }
-    let old = crate::client::now().saturating_sub(made(report));
+    let old = verbund_client::now().saturating_sub(made(report));
     if args.max_age.is_some_and(|limit| old > limit.millis()) {
         return Err(Failure::new(t!("audit-old", age = age(old)))
             .remedy(t!("audit-old-remedy"))
@@ -147,7 +146,7 @@ pub(super) fn show(app: &App, report: &Report) -> Result<(), Failure> {
         Anchored::Genesis => json!("genesis"),
         Anchored::Head(head) => json!({ "head": head }),
     };
-    let old = crate::client::now().saturating_sub(report.time);
+    let old = verbund_client::now().saturating_sub(report.time);
     let value = json!({
         "federation": report.federation,
         "name": report.name,
@@ -203,7 +202,7 @@ mod tests {
     #[test]
     fn backup_age_counts_from_its_creation() {
         let (week, day) = (7 * 86_400_000, 86_400_000);
-        let (now, site) = (crate::client::now(), "nord".parse::<verbund_model::SiteName>().unwrap());
+        let (now, site) = (verbund_client::now(), "nord".parse::<verbund_model::SiteName>().unwrap());
         let head = verbund_identity::Head { index: 7, chain: Hash([1; 32]), state: Hash([2; 32]) };
         let federation = FederationId(Hash([1; 32]));
         let report = |made: Option<u64>| Report {

@@ -5,15 +5,15 @@ mod restore;
 
 use std::path::Path;
 
-use verbund_operations::backup::check_manifest;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_site::backup::check_manifest;
+use verbund_texts::t;
 
 use super::audit::{fetch, judge, read, show, show_beside};
 use crate::app::App;
 use crate::cli::{AuditVerify, BackupCommand};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: BackupCommand) -> Result<Exit, Failure> {
     match command {

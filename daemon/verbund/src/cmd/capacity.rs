@@ -3,15 +3,14 @@
 use std::collections::BTreeSet;
 
 use verbund_api::status::SiteStatus;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::SiteName;
 use verbund_operations::status::stops_writes;
-use verbund_texts::listed;
+use verbund_texts::{listed, t};
 use verbund_view::{Cell, Table, Tone};
 
 use crate::app::App;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Maximum number of workloads in a cell. The others are only counted.
 const SHOWN: usize = 5;

@@ -1,23 +1,22 @@
 //! `verbund keys ceremony`: writes the script and the minutes of a key ceremony as Markdown, to print. Does not use
 //! any key.
 
-use verbund_operations::local_site::{anchor_pin, keys_directory};
-use verbund_texts::groups;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_config::files;
+use verbund_site::local_site::{anchor_pin, keys_directory};
+use verbund_texts::{Lang, groups, t};
 
 use crate::app::App;
 use crate::cli::{Ceremony, CeremonyKind};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::i18n::{self, Lang};
 use crate::output::print;
-use crate::{files, t};
 
 /// Number of lines for witnesses without a name.
 const WITNESSES: usize = 2;
 
 pub fn run(_app: &App, ceremony: &Ceremony) -> Result<Exit, Failure> {
-    let text = script(ceremony, i18n::lang())?;
+    let text = script(ceremony, verbund_texts::lang())?;
     let Some(out) = &ceremony.out else {
         print(&text)?;
         return Ok(Exit::Ok);

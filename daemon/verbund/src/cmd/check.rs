@@ -8,20 +8,19 @@ use std::path::Path;
 
 use clap::ArgMatches;
 use serde::Serialize;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_config::DEFAULT_PATH;
-use verbund_operations::check::{Finding, Verdict, before, clock, node, site};
-use verbund_operations::new_site::NewSite;
-use verbund_operations::service::runs_with;
+use verbund_site::check::{Finding, Verdict, before, clock, node, site};
+use verbund_site::new_site::NewSite;
+use verbund_site::service::runs_with;
+use verbund_texts::{Lang, t};
 use verbund_view::{Paint, Tone};
 
 use super::config::{gather, gather_said};
 use crate::app::App;
 use crate::cli::{Check, ConfigFile};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::i18n::{self, Lang};
 use crate::output::Format;
-use crate::t;
 
 /// Address for the checks of a new site, if none is given.
 const DEFAULT_ADDRESS: &str = "localhost:7100";
@@ -41,7 +40,7 @@ pub async fn run(app: &App, check: Check, matches: &ArgMatches) -> Result<Exit, 
         return explain::run(app, number);
     }
     // Output for programs is always in English.
-    let lang = if app.output.format() == Format::Table { i18n::lang() } else { Lang::En };
+    let lang = if app.output.format() == Format::Table { verbund_texts::lang() } else { Lang::En };
     let all = verbund_texts::in_language(|| lang, all(app, &check, matches)).await?;
     let worst = all.iter().map(|one| one.verdict).max().unwrap_or(Verdict::Ok);
     app.output

@@ -4,24 +4,23 @@
 use std::collections::BTreeMap;
 
 use serde_json::json;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource};
 use verbund_model::resource::{Cluster, ClusterAddresses, CopyRole, Lease, Placement};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{ClusterName, Command, WrittenResource};
 use verbund_operations::changes::{change, cordon};
-use verbund_operations::placing;
 use verbund_operations::resource::missing;
-use verbund_operations::silence::{self, Silences};
+use verbund_operations::workloads::silence::Silences;
+use verbund_operations::workloads::{placing, silence};
+use verbund_texts::t;
 use verbund_view::Table;
 use verbund_view::clusters::facts;
 
 use super::resource::print_list;
 use crate::app::App;
 use crate::cli::ClusterCommand;
-use crate::client::Client;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: ClusterCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -1,14 +1,15 @@
 //! `verbund cluster add` and `enrol`: register a cluster of your site, and write the file that its agent needs.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_keys::Asking;
-use verbund_operations::cluster::{self, Description, New, register};
+use verbund_operations::workloads::cluster;
+use verbund_operations::workloads::cluster::{Description, New, register};
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::{ClusterAdd, ClusterEnrol, Facts};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, add: ClusterAdd) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -1,10 +1,10 @@
 //! `verbund completion`: prints a script with which the shell asks this program for completions.
 
 use clap_complete::env::{Bash, EnvCompleter as _, Fish, Zsh};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 
 use crate::cli::Shell;
-use crate::exit::Exit;
-use crate::failure::Failure;
 
 /// Environment variable with which the script asks for completions.
 pub const VARIABLE: &str = "COMPLETE";

@@ -4,16 +4,15 @@
 use clap::ArgMatches;
 use clap::parser::ValueSource;
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_config::{FIELDS, Loaded, Settings, Source, Sources, load};
-use verbund_texts::listed;
+use verbund_texts::{listed, t};
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{ConfigCommand, ConfigFile};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub fn run(app: &App, command: ConfigCommand, matches: &ArgMatches) -> Result<Exit, Failure> {
     match command {

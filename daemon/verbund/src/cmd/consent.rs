@@ -1,16 +1,16 @@
 //! `verbund create consent` and `verbund delete consent`: a customer allows that sites process its data (Rahmenwerk
 //! 4.2).
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::Command;
 use verbund_model::resource::Consent;
 use verbund_model::view::Kind;
 use verbund_operations::changes::change;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::ConsentCommand;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: ConsentCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

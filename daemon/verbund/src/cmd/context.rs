@@ -1,20 +1,19 @@
 //! `verbund context`: manages the federations and keys that this user can choose from.
 
 use serde_json::json;
+use verbund_client::context::{Context, Contexts};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_identity::sha256;
 use verbund_model::FederationId;
-use verbund_operations::first_context::key_reference;
-use verbund_operations::local_site::{anchor_pin, keys_directory};
-use verbund_texts::local;
+use verbund_site::first_context::key_reference;
+use verbund_site::local_site::{anchor_pin, keys_directory};
+use verbund_texts::{local, t};
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{ContextAdd, ContextCommand};
-use crate::client::say;
-use crate::context::{Context, Contexts};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: ContextCommand) -> Result<Exit, Failure> {
     let path = app.paths()?.contexts();
@@ -38,7 +37,7 @@ pub async fn run(app: &App, command: ContextCommand) -> Result<Exit, Failure> {
             Contexts::change(&path, |contexts| contexts.add(&name, context.clone(), replace))?;
             let name = name.as_str();
             say(&if replaced { t!("context-replaced", name = name) } else { t!("context-added", name = name) });
-            for site in context.unknown_others(crate::client::now()) {
+            for site in context.unknown_others(verbund_client::now()) {
                 say(&format!("{}: {}", t!("warning-prefix"), t!("context-other-unknown", name = name, site = site)));
             }
             Ok(Exit::Ok)
@@ -46,7 +45,7 @@ pub async fn run(app: &App, command: ContextCommand) -> Result<Exit, Failure> {
         ContextCommand::Certificate { out } => {
             let (pem, until) = app.client()?.certificate().await?;
             let path = out.display().to_string();
-            crate::files::replace(&out, pem.as_bytes()).map_err(|error| {
+            verbund_config::files::replace(&out, pem.as_bytes()).map_err(|error| {
                 Failure::new(t!("file-unwritable", path = path.as_str(), reason = verbund_errors::chain(&error)))
             })?;
             say(&t!("context-certificate", path = path, until = local(until)));
@@ -136,11 +135,11 @@ fn show(app: &App, name: &str, context: &Context) -> Result<Exit, Failure> {
         }
         let key = context.key.as_ref().map_or_else(|| "-".to_owned(), ToString::to_string);
         table.fact(t!("column-key"), key);
-        for site in context.other_sites(crate::client::now()) {
+        for site in context.other_sites(verbund_client::now()) {
             let addresses = site.addresses.iter().map(|a| a.authority()).collect::<Vec<_>>().join(", ");
             table.fact(t!("column-other-site"), format!("{}: {addresses}", site.name));
         }
-        for site in context.unknown_others(crate::client::now()) {
+        for site in context.unknown_others(verbund_client::now()) {
             table.fact(t!("column-other-site"), t!("context-other-not-asked", site = site));
         }
         if let Some(learned) = &context.learned {

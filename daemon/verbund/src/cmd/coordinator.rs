@@ -5,22 +5,23 @@ pub mod appoint;
 mod lost;
 pub mod next;
 
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
 use verbund_model::Command;
 use verbund_model::resource::{CoordinatorName, Federation};
 use verbund_model::view::Kind;
 use verbund_operations::changes::change;
-use verbund_operations::coordinators::{self, CoordinatorNames};
-use verbund_operations::directive::sealed::{self, Readers};
+use verbund_operations::members::coordinators;
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive::sealed;
+use verbund_operations::members::directive::sealed::Readers;
+use verbund_texts::t;
 use verbund_view::Paint;
 use verbund_view::coordinators::{Shown, shown, sum, table};
 
 use crate::app::App;
 use crate::cli::CoordinatorCommand;
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: CoordinatorCommand) -> Result<Exit, Failure> {
     match command {

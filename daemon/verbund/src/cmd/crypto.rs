@@ -6,21 +6,19 @@ mod words;
 use std::collections::BTreeSet;
 
 use serde::Serialize;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
 use verbund_model::crypto::CryptoPlan;
 use verbund_model::resource::{Action, CryptoAbility, CryptoProfile, Node, NodeStanding, NotUpwards};
 use verbund_model::view::Kind;
 use verbund_model::{Command, NodeId, SiteName};
 use verbund_operations::changes::change;
-use verbund_texts::listed;
+use verbund_texts::{listed, t};
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{CryptoApply, CryptoChange, CryptoCommand};
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// The profile in force, and what each node supports.
 #[derive(Serialize)]

@@ -5,19 +5,18 @@ use std::time::Duration;
 use serde_json::json;
 use verbund_agent_core::{Clearing, DataObject, Question, WorkloadData};
 use verbund_api::wire::Answers;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
 use verbund_model::resource::{CopyPhase, CopyRole, PlacedCopy};
 use verbund_model::view::Kind;
 use verbund_model::{ClusterName, WorkloadName};
-use verbund_operations::data::{CopyData, at, left, named, taken};
-use verbund_operations::{asking, database, placing};
-use verbund_texts::listed;
+use verbund_operations::workloads::data::{CopyData, at, left, named, taken};
+use verbund_operations::workloads::{database, placing, query};
+use verbund_texts::{listed, t};
 use verbund_view::Table;
 
 use crate::app::App;
-use crate::client::{Client, from_resource, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// How often to check whether the data is gone.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -120,7 +119,7 @@ pub async fn clear(app: &App, workload: &WorkloadName, cluster: &ClusterName, ye
     app.confirm(&t!("confirm-clear", workload = name.as_str(), cluster = place.as_str()), yes)?;
     let epoch = placement.as_ref().map_or(0, |placement| placement.epoch);
     let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch };
-    let answers: Answers<WorkloadData> = asking::ask(&client, &Question::Clear(clearing), Some(cluster)).await?;
+    let answers: Answers<WorkloadData> = query::ask(&client, &Question::Clear(clearing), Some(cluster)).await?;
     taken(answers).map_err(unknown)?;
     let gone = is_gone(&client, workload, cluster, copy.is_some()).await;
     app.output.value(&json!({ "workload": workload, "cluster": cluster, "removed": data, "gone": gone }), || {

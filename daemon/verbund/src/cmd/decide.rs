@@ -4,28 +4,27 @@
 use std::path::Path;
 
 use serde_json::json;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, read_argument};
 use verbund_identity::{AppointmentFile, Directive};
 use verbund_model::catalogue::OrderName;
 use verbund_model::resource::{Admission, Proposal};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{EvidenceName, ExceptionName, Hash, SiteName};
-use verbund_operations::admission;
-use verbund_operations::directive::drafted;
-use verbund_operations::directive::sealed::{self, Draft};
-use verbund_operations::order::Due;
-use verbund_operations::proposal::federation;
+use verbund_operations::members::admission;
+use verbund_operations::members::directive::sealed::Draft;
+use verbund_operations::members::directive::{drafted, sealed};
+use verbund_operations::members::proposal::federation;
+use verbund_operations::services::order::Due;
 use verbund_operations::status::{Waiting, Waits};
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::{
     AppointCommand, Approve, CoordinatorCommand, Declining, DirectiveCommand, EvidenceCommand, ExceptionCommand,
     HashPrefix, OrderCommand, ProposalCommand, Reject, SiteCommand, Submit,
 };
-use crate::client::{Client, read_argument};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Maximum size of a file that coordinators or sites sign, in bytes.
 const MAX_FILE: u64 = 512 * 1024;

@@ -3,11 +3,13 @@
 use std::path::PathBuf;
 
 use serde_json::Value;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource};
 use verbund_model::resource::Contact;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::resource::{by_prefix, is_digest, missing};
-use verbund_texts::local_of;
+use verbund_texts::{local_of, t};
 use verbund_view::Table;
 
 use super::resource::full_name;
@@ -16,11 +18,7 @@ use crate::cli::{
     ClusterCommand, Describe, DirectiveCommand, FindingCommand, FindingOpen, Get, HashPrefix, ProposalCommand,
     SecretCommand, SiteCommand, WorkloadCommand,
 };
-use crate::client::Client;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::{Format, print};
-use crate::t;
 
 pub async fn run(app: &App, Describe { get, details, data_dir }: Describe) -> Result<Exit, Failure> {
     let Get { kind, name: Some(name), watch, filter, .. } = get.clone() else {

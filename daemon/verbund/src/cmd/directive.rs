@@ -8,25 +8,23 @@ mod submit;
 
 use std::path::Path;
 
+pub use exclude::exclude;
+pub use sign::next;
+pub use submit::submit;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{read_argument, say};
 use verbund_identity::directive::from_file;
 use verbund_model::resource::SignedDirective;
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive::report::held;
-use verbund_operations::directive::{act, parse};
-use verbund_texts::local;
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive::report::held;
+use verbund_operations::members::directive::{act, parse};
+use verbund_texts::{local, t};
 use verbund_view::{Table, directives};
 
 use crate::app::App;
 use crate::cli::DirectiveCommand;
-use crate::client::{read_argument, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::Format;
-use crate::t;
-
-pub use exclude::exclude;
-pub use sign::next;
-pub use submit::submit;
 
 /// Maximum size of a directive's file, in bytes.
 const MAX_FILE: u64 = 512 * 1024;

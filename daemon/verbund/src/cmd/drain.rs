@@ -4,23 +4,22 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::io::IsTerminal as _;
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_model::resource::Placement;
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_operations::changes::cordon;
-use verbund_operations::drain::{
+use verbund_operations::workloads::drain::{
     Agreement, CopyMove, Drain, bring_back, carry_out, ended, moved_away, plan, put_all_back,
 };
-use verbund_operations::placing;
-use verbund_operations::silence::{self, Silences};
-use verbund_texts::{listed, local};
+use verbund_operations::workloads::silence::Silences;
+use verbund_operations::workloads::{placing, silence};
+use verbund_texts::{listed, local, t};
 use verbund_view::{Cell, Paint, Table, Tone};
 
 use crate::app::App;
 use crate::cli::{Agreed, ClusterDrain, ClusterUncordon, Urgency};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, args: ClusterDrain) -> Result<Exit, Failure> {
     let client = app.client()?;
@@ -129,7 +128,7 @@ fn progress() -> impl Fn(&Placement) {
         let line = placing::line(placement, &Silences::default());
         let before = last.borrow_mut().insert(placement.workload.clone(), line.clone());
         if before.as_ref() != Some(&line) {
-            say(&format!("{}  {}: {line}", local(crate::client::now()), placement.workload));
+            say(&format!("{}  {}: {line}", local(verbund_client::now()), placement.workload));
         }
     }
 }

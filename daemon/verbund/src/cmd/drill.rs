@@ -3,23 +3,25 @@
 
 use std::time::{Duration, Instant};
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, Move, say};
+use verbund_config::files;
 use verbund_model::Command;
 use verbund_model::resource::{Placement, Workload};
-use verbund_operations::drill::{Report, predicted};
-use verbund_operations::outage::{LAST_WAIT, Service};
-use verbund_operations::progress::each_state;
-use verbund_operations::silence::Silences;
-use verbund_operations::volumes::Without;
-use verbund_operations::{placing, web};
+use verbund_operations::web;
+use verbund_operations::workloads::drill::{Report, predicted};
+use verbund_operations::workloads::outage::{LAST_WAIT, Service};
+use verbund_operations::workloads::placing;
+use verbund_operations::workloads::progress::each_state;
+use verbund_operations::workloads::silence::Silences;
+use verbund_operations::workloads::volumes::Without;
+use verbund_texts::t;
 use verbund_view::drills::table;
 
 use super::{moves, volumes};
 use crate::app::App;
 use crate::cli::{Agreed, Drill};
-use crate::client::{Client, Move, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::{files, t};
 
 pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     let client = app.client()?;
@@ -30,20 +32,20 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
         service.check().await?;
     }
     let name = &args.workload;
-    let known = verbund_operations::moves::known(&client, name).await?;
+    let known = verbund_operations::workloads::moves::known(&client, name).await?;
     let dry = client.plan_move(name, Move::Drill, None).await?.value;
     say(&moves::predicted(&known, &dry));
     say(&predicted(&known.0));
     let command = Command::StartDrill { workload: name.clone(), emergency: args.urgency.emergency() };
     moves::timely(&dry, &command)?;
-    let without = verbund_operations::moves::without(&client, &known, &dry, &say).await;
+    let without = verbund_operations::workloads::moves::without(&client, &known, &dry, &say).await;
     without.iter().for_each(|without| say(&without.text()));
     volumes::agree(app, &t!("confirm-drill", workload = name.to_string()), without.as_ref(), &args.agreed)?;
     let about = t!("about-drill", workload = name.to_string());
     let visitors = service.map(Service::measure);
     let asked = moves::ask(app, &client, name, about, command).await?;
     let clock = Instant::now();
-    let mut report = Report::new(&known, &dry, crate::client::now());
+    let mut report = Report::new(&known, &dry, verbund_client::now());
     let each = |placement: &Placement| {
         let elapsed = u64::try_from(clock.elapsed().as_millis()).unwrap_or(u64::MAX);
         let before = report.seen.len();

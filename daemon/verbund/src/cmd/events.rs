@@ -5,23 +5,24 @@ use std::collections::BTreeMap;
 use serde_json::json;
 use verbund_agent_core::{ClusterEvent, Question};
 use verbund_api::wire::Answers;
+use verbund_client::Client;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::ClusterName;
-use verbund_operations::asking::{self, AGAIN};
+use verbund_operations::workloads::query;
+use verbund_operations::workloads::query::AGAIN;
+use verbund_texts::t;
 use verbund_view::events::{row, table};
 use verbund_view::{Paint, Table};
 
 use super::asking::tell_failed;
 use crate::app::App;
 use crate::cli::Events;
-use crate::client::Client;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, events: Events) -> Result<Exit, Failure> {
     let client = app.client()?;
     let question = Question::Events(events.workload.clone());
-    let answers: Answers<ClusterEvent> = asking::ask(&client, &question, events.cluster.as_ref()).await?;
+    let answers: Answers<ClusterEvent> = query::ask(&client, &question, events.cluster.as_ref()).await?;
     if !events.watch {
         app.output.value(&answers, || screen(&answers, app.output.paint()))?;
         return Ok(super::asking::tell(&answers));
@@ -72,6 +73,6 @@ async fn watch(
             }
         }
         tokio::time::sleep(AGAIN).await;
-        answers = asking::ask(client, question, cluster).await?;
+        answers = query::ask(client, question, cluster).await?;
     }
 }

@@ -3,16 +3,16 @@
 
 pub mod review;
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::Command;
 use verbund_model::view::Kind;
 use verbund_operations::changes::change;
+use verbund_texts::t;
 
 use super::resource::{print_list, print_one};
 use crate::app::App;
 use crate::cli::EvidenceCommand;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: EvidenceCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -1,21 +1,21 @@
 //! `verbund create exception`, `verbund approve exception` and `verbund reject exception`: exceptions from a rule,
 //! with a reason and an end, approved by two coordinators.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
 use verbund_model::Command;
 use verbund_model::view::Kind;
 use verbund_operations::changes::change;
-use verbund_operations::exception::waiting;
+use verbund_operations::documents::yaml;
+use verbund_operations::members::exception::waiting;
 use verbund_operations::resource::none;
-use verbund_operations::yaml;
+use verbund_texts::t;
 
 use super::resource::{print_list, print_one};
 use crate::app::App;
 use crate::cli::ExceptionCommand;
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: ExceptionCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

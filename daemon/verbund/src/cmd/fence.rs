@@ -1,14 +1,14 @@
 //! `verbund cluster confirm-stopped`: a person confirms that an old copy of a workload has stopped.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_model::Command;
 use verbund_operations::changes::change;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::FenceCommand;
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: FenceCommand) -> Result<Exit, Failure> {
     let FenceCommand::Confirm { workload, cluster, epoch, confirm } = command;

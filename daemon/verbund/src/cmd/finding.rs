@@ -6,28 +6,26 @@ use std::collections::BTreeSet;
 use std::io::{IsTerminal as _, stdout};
 use std::path::Path;
 
-use verbund_client::{from_resource, read_all};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, read_all};
 use verbund_keys::secret::{SealingContext, What};
 use verbund_keys::{SecretValues, SiteKeys, open_secret, seal_secret};
 use verbund_model::resource::{ReportedFinding, Sealed, Site};
 use verbund_model::view::Kind;
 use verbund_model::{Command, FindingName, SiteName};
 use verbund_operations::changes::change;
-use verbund_operations::local_site::{keys_directory, own_site};
 use verbund_operations::resource::none;
-use verbund_operations::secret::{recipients, values};
-use verbund_operations::unlocking::Unlocking;
-use verbund_texts::listed;
+use verbund_operations::workloads::secret::{recipients, values};
+use verbund_site::local_site::{keys_directory, own_site};
+use verbund_site::unlocking::Unlocking;
+use verbund_texts::{listed, t};
 use verbund_view::{Table, clean_line};
 
 use super::resource::{print_list, print_one};
 use crate::app::App;
 use crate::cli::{FindingCommand, FindingOpen, FindingReport};
-use crate::client::Client;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::{Format, print, print_bytes};
-use crate::t;
 
 /// The key of the sealed details. Keys are not encrypted, and a file's name could reveal too much.
 const DETAILS: &str = "details";

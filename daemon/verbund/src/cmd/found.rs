@@ -1,18 +1,19 @@
 //! `verbund found`: founds a federation, and prints the next steps with the values of this site.
 
 use serde_json::json;
-use verbund_operations::first_context::FirstContext;
-use verbund_operations::found::{Coordinators, Description, Founding, NewFederation, Options, Organisation, Site};
-use verbund_operations::next_step::{self, quoted};
+use verbund_client::context::KeyReference;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_operations::shell::quoted;
+use verbund_site::first_context::FirstContext;
+use verbund_site::found::{Coordinators, Description, Founding, NewFederation, Options, Organisation, Site};
+use verbund_site::next_step;
+use verbund_texts::t;
 use verbund_view::Tone;
 
 use crate::app::App;
 use crate::cli::FoundFederation;
-use crate::client::say;
-use crate::context::KeyReference;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub fn run(app: &App, found: FoundFederation) -> Result<Exit, Failure> {
     let said = Description {

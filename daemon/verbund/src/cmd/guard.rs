@@ -4,9 +4,10 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 use std::process::ExitCode;
 
+use verbund_client::failure::Failure;
+use verbund_texts::t;
+
 use crate::cli::GuardCommand;
-use crate::failure::Failure;
-use crate::t;
 
 /// Names under which a copy of this program is a guard. Agents start it as `/verbund-guard/guard run -- …`.
 const NAMES: [&str; 2] = ["guard", "verbund-guard"];

@@ -3,19 +3,19 @@
 use std::path::Path;
 
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_keys::site_keys::State;
 use verbund_keys::{CertificateIssue, InitReport};
 use verbund_model::Hash;
-use verbund_operations::init::{Options, SiteKeysReport, accept, make};
-use verbund_operations::next_step::quoted;
+use verbund_operations::shell::quoted;
+use verbund_site::init::{Options, SiteKeysReport, accept, make};
+use verbund_texts::t;
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{Init, value_name};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub fn run(app: &App, init: Init) -> Result<Exit, Failure> {
     if let Some(answer) = &init.certificate {

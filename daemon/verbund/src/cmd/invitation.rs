@@ -4,6 +4,10 @@ use std::path::Path;
 
 use data_encoding::BASE64URL_NOPAD;
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, read_all, say};
+use verbund_config::files;
 use verbund_identity::{InvitationToken, key_id};
 use verbund_keys::files::is_free;
 use verbund_keys::{Signer as _, SoftwareKey};
@@ -11,18 +15,14 @@ use verbund_model::resource::{API_NETWORK, Address, Federation, Millis, Node, No
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Algorithm, Command, Hash, KeyId};
 use verbund_operations::changes::change;
-use verbund_operations::proposal::federation;
+use verbund_operations::members::proposal::federation;
 use verbund_operations::resource::by_prefix;
-use verbund_texts::{local, utc};
+use verbund_texts::{local, t, utc};
 use verbund_tls::Pin;
 
 use crate::app::App;
 use crate::cli::{InvitationCommand, Invite};
-use crate::client::{Client, read_all, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::print;
-use crate::{files, t};
 
 pub async fn run(app: &App, command: InvitationCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -5,17 +5,18 @@ use std::io::IsTerminal as _;
 use std::time::Duration;
 
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_identity::InvitationToken;
-use verbund_operations::join::{Admission, AdmittedSite, Options, own_key, prepare, read_token};
-use verbund_operations::keys::public_file;
-use verbund_operations::next_step::{self, quoted};
+use verbund_operations::shell::quoted;
+use verbund_site::join::{Admission, AdmittedSite, Options, own_key, prepare, read_token};
+use verbund_site::keys::public_file;
+use verbund_site::next_step;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::{Join, value_name};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Default time to wait for the approval. No invitation is valid for that long.
 const DEFAULT_WAIT: Duration = Duration::from_secs(100 * 24 * 60 * 60);
@@ -70,7 +71,7 @@ fn ask_for_invitation(app: &App, args: &mut Join) -> Result<InvitationToken, Fai
         }
     }
     more.push(value_name("FILE"));
-    let later = t!("join-ask-later", command = next_step::again(&more));
+    let later = t!("join-ask-later", command = verbund_operations::shell::again(&more));
     if std::io::stdin().is_terminal() {
         say(&later);
     }

@@ -10,18 +10,19 @@ mod sealing;
 use std::path::Path;
 
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_identity::key_id;
 use verbund_keys::{KeyLabel, StoredKey, Token, TokenKeyInfo, TokenUri};
-use verbund_operations::fingerprint::fingerprint;
-use verbund_operations::keys::{self, public_file};
+use verbund_operations::members::fingerprint::fingerprint;
+use verbund_site::keys;
+use verbund_site::keys::public_file;
+use verbund_texts::t;
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{AgentCommand, KeyKind, KeysCommand};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: KeysCommand) -> Result<Exit, Failure> {
     match command {

@@ -3,18 +3,17 @@
 
 use std::path::PathBuf;
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_model::resource::LeaveStep;
 use verbund_model::{OrgName, SiteName};
 use verbund_operations::changes::change;
-use verbund_operations::leaving::{Leaver, Left};
-use verbund_texts::listed;
+use verbund_operations::members::leaving::{Leaver, Left};
+use verbund_texts::{listed, t};
 
 use crate::app::App;
 use crate::cli::Leave;
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(
     app: &App,

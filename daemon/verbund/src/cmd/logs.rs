@@ -3,17 +3,18 @@
 use serde_json::json;
 use verbund_agent_core::{LogLine, LogQuery, Question};
 use verbund_api::wire::Answers;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, now};
 use verbund_model::ClusterName;
-use verbund_operations::asking::{self, AGAIN};
-use verbund_operations::logs::{Tail, lines};
+use verbund_operations::workloads::logs::{Tail, lines};
+use verbund_operations::workloads::query;
+use verbund_operations::workloads::query::AGAIN;
 use verbund_view::{Tone, clean_line};
 
 use super::asking::tell_failed;
 use crate::app::App;
 use crate::cli::Logs;
-use crate::client::{Client, now};
-use crate::exit::Exit;
-use crate::failure::Failure;
 
 /// Maximum number of lines in a request.
 const MAX_LINES: u32 = 10_000;
@@ -30,7 +31,7 @@ pub async fn run(app: &App, logs: Logs) -> Result<Exit, Failure> {
         since: logs.since.map(|since| now().saturating_sub(since.millis())),
         previous: logs.previous,
     };
-    let answers: Answers<LogLine> = asking::ask(&client, &Question::Logs(query.clone()), logs.cluster.as_ref()).await?;
+    let answers: Answers<LogLine> = query::ask(&client, &Question::Logs(query.clone()), logs.cluster.as_ref()).await?;
     if !logs.follow {
         app.output.value(&answers, || screen(app, &answers))?;
         return Ok(super::asking::tell(&answers));
@@ -70,16 +71,16 @@ async fn follow(
             let none = Question::Logs(LogQuery { tail: 0, ..query.clone() });
             match client.ask_agents::<LogLine>(&none, cluster).await? {
                 Ok(answers) => tail.know(answers.copies.into_iter().map(|copy| copy.cluster)),
-                Err(error) if asking::is_gone(&error) && cluster.is_some() => {}
-                Err(error) => return Err(asking::failure(error, &query.workload)),
+                Err(error) if query::is_gone(&error) && cluster.is_some() => {}
+                Err(error) => return Err(query::failure(error, &query.workload)),
             }
         }
         for (cluster, since) in tail.wanted() {
             let question = Question::Logs(LogQuery { since, tail: MAX_LINES, ..query.clone() });
             match client.ask_agents::<LogLine>(&question, Some(&cluster)).await? {
                 Ok(answers) => print(app, &mut tail, answers)?,
-                Err(error) if asking::is_gone(&error) => tail.forget(&cluster),
-                Err(error) => return Err(asking::failure(error, &query.workload)),
+                Err(error) if query::is_gone(&error) => tail.forget(&cluster),
+                Err(error) => return Err(query::failure(error, &query.workload)),
             }
         }
     }

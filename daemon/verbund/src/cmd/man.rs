@@ -5,10 +5,11 @@ use std::path::Path;
 
 use clap::Command;
 use clap_mangen::Man;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_texts::t;
 
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::{cli, t};
+use crate::cli;
 
 pub fn run(directory: &Path) -> Result<Exit, Failure> {
     write(&cli::command(), directory).map_err(|error| {

@@ -12,14 +12,14 @@ use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use serde_json::{Value, json};
 use verbund_node::Alarm;
-use verbund_operations::apply::prepare_one;
-use verbund_operations::document::{Origin, manifests};
-use verbund_operations::order::delivery::Delivery;
-use verbund_operations::yaml;
+use verbund_operations::documents::document::{Origin, manifests};
+use verbund_operations::documents::yaml;
+use verbund_operations::services::order::delivery::Delivery;
+use verbund_operations::workloads::apply::prepare_one;
 use verbund_portal::PortalConfig;
+use verbund_texts::Lang;
 
 use crate::cli;
-use crate::i18n::{self, Lang};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -283,7 +283,7 @@ fn every_document_is_accepted() {
 #[test]
 fn example_in_the_help_is_accepted() {
     for lang in [Lang::De, Lang::En] {
-        let text = i18n::text_in(lang, "help-example", &[]);
+        let text = verbund_texts::text_in(lang, "help-example", &[]);
         let (_, example) = text.split_once("\n\n").unwrap();
         assert_eq!(accepted_as(example), Ok(Some("document")), "{example}");
     }
@@ -340,10 +340,7 @@ fn failures_page_explains_every_alarm_and_warning() {
                 assert!(harmless && !alarms.contains(notice), "{name} has no row for {notice}");
                 continue;
             };
-            assert!(
-                verbund_operations::check::number_of(notice).is_some(),
-                "`verbund check` has no number for {notice}"
-            );
+            assert!(verbund_site::check::number_of(notice).is_some(), "`verbund check` has no number for {notice}");
             let commands = row.split('`').skip(1).step_by(2).filter(|span| span.starts_with("verbund "));
             let commands: Vec<_> = commands.map(|command| (command, program.understands(&words(command)))).collect();
             assert!(!commands.is_empty(), "{name} has no command for {notice}");

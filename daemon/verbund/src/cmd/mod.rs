@@ -72,15 +72,15 @@ use std::path::{Path, PathBuf};
 
 use clap::ArgMatches;
 pub use guard::{called as called_as_guard, run as guard};
+use verbund_client::Pending;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::view::Kind;
-use verbund_operations::service;
+use verbund_site::service;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::{BackupCommand, Cli, Command, ConfigFile, NodeCommand, SiteDirectory};
-use crate::client::Pending;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Carries out a command. `matches` has the flags that are settings of the configuration.
 pub async fn run(cli: Cli, matches: &ArgMatches) -> Result<Exit, Failure> {
@@ -211,7 +211,7 @@ async fn carry_out(app: &App, command: Command, matches: &ArgMatches) -> Result<
 /// Sends exactly the same envelope again, because its outcome was unknown.
 async fn resume(app: &App, file: &std::path::Path) -> Result<Exit, Failure> {
     let pending = Pending::read(file)?;
-    let contexts = crate::context::Contexts::read(&app.paths()?.contexts())?;
+    let contexts = verbund_client::context::Contexts::read(&app.paths()?.contexts())?;
     let name = app.global.context.clone().unwrap_or_else(|| pending.context.clone());
     let (name, context) = contexts.choose(Some(&name))?;
     if context.federation != pending.federation {

@@ -1,24 +1,26 @@
 //! `verbund move` and `verbund failover`: show what will happen and what may be lost, ask for confirmation, and wait
 //! until the move is complete.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, Move, say};
 use verbund_machine::DryRun;
 use verbund_model::resource::CopyRole;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, Command, WorkloadName};
-use verbund_operations::database::{self, Successor};
-use verbund_operations::moves::{Known, alive, known, losses, order_of_copies, standby_after, successor, without};
-use verbund_operations::placing;
-use verbund_operations::progress::Goal;
-use verbund_operations::volumes::Without;
+use verbund_operations::workloads::database::Successor;
+use verbund_operations::workloads::moves::{
+    Known, alive, known, losses, order_of_copies, standby_after, successor, without,
+};
+use verbund_operations::workloads::progress::Goal;
+use verbund_operations::workloads::volumes::Without;
+use verbund_operations::workloads::{database, placing};
+use verbund_texts::t;
 use verbund_view::placements::difference;
 
 use super::{progress, volumes};
 use crate::app::App;
 use crate::cli::{Agreed, Failback, Failover, Relocate};
-use crate::client::{Client, Move, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn failover(app: &App, args: Failover) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -3,22 +3,20 @@
 
 use clap::ArgMatches;
 use serde::Serialize;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_config::Config;
 use verbund_model::SiteName;
 use verbund_model::resource::Address;
-use verbund_operations::database::DatabaseConnection;
-use verbund_operations::network::{PeerNode, Peers};
-use verbund_texts::age;
+use verbund_operations::workloads::database::DatabaseConnection;
+use verbund_site::network::{PeerNode, Peers};
+use verbund_texts::{Lang, age, t};
 use verbund_view::{Cell, Table, Tone};
 
 use super::config::gather_said;
 use crate::app::App;
 use crate::cli::NetworkCommand;
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::i18n::{self, Lang};
-use crate::t;
 
 /// A connection of the Kommunikationsmatrix.
 #[derive(Serialize, Debug, PartialEq, Eq)]
@@ -40,7 +38,7 @@ pub async fn run(app: &App, command: NetworkCommand, matches: &ArgMatches) -> Re
             say(&t!("network-source", source = peers.source.as_str()));
             // Output for programs does not depend on the language.
             let connections = matrix(&config, &peers, Lang::En);
-            app.output.value(&connections, || table(&matrix(&config, &peers, i18n::lang())).render())?;
+            app.output.value(&connections, || table(&matrix(&config, &peers, verbund_texts::lang())).render())?;
             Ok(Exit::Ok)
         }
         NetworkCommand::Check(file) => {
@@ -51,7 +49,7 @@ pub async fn run(app: &App, command: NetworkCommand, matches: &ArgMatches) -> Re
 }
 
 fn matrix(config: &Config, peers: &Peers, lang: Lang) -> Vec<Connection> {
-    let word = |id| i18n::text_in(lang, id, &[]);
+    let word = |id| verbund_texts::text_in(lang, id, &[]);
     let own =
         peers.own_site.as_ref().or(config.site.as_ref()).map_or_else(|| word("network-here"), ToString::to_string);
     let any = word("network-any");

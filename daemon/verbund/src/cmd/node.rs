@@ -3,20 +3,21 @@
 
 use std::path::Path;
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_model::resource::Action;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, NodeId};
 use verbund_operations::changes::change;
-use verbund_operations::local_site::keys_directory;
-use verbund_operations::next_step::quoted;
-use verbund_operations::node::{New, away, enrol, lost, prepare};
+use verbund_operations::members::node::{away, lost};
+use verbund_operations::shell::quoted;
+use verbund_site::local_site::keys_directory;
+use verbund_site::node::{New, enrol, prepare};
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::NodeCommand;
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

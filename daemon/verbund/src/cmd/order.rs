@@ -5,23 +5,24 @@ pub mod show;
 use std::path::Path;
 
 use serde_json::{Value, json};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, now, say};
 use verbund_model::CatalogueName;
 use verbund_model::catalogue::{OrderState, OrderStep, ServiceOrder};
 use verbund_model::view::Kind;
-use verbund_operations::lists::Lists as _;
-use verbund_operations::order::delivery::Delivery;
-use verbund_operations::order::fulfil::{self, Progress, Provider};
-use verbund_operations::order::sealed::Access;
-use verbund_operations::order::{self, Due, Found, key};
-use verbund_operations::{apply, catalogue};
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::services::order::delivery::Delivery;
+use verbund_operations::services::order::fulfil::{Progress, Provider};
+use verbund_operations::services::order::sealed::Access;
+use verbund_operations::services::order::{Due, Found, fulfil, key};
+use verbund_operations::services::{catalogue, order};
+use verbund_operations::workloads::apply;
+use verbund_texts::t;
 use verbund_view::{clean_text, offers, orders};
 
 use crate::app::App;
 use crate::cli::{Declining, Delete, Fulfil, OrderCommand};
-use crate::client::{Client, now, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: OrderCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -2,26 +2,25 @@
 //! organisations and their administrators.
 
 use verbund_api::port::WantedExclusion;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, from_resource, say};
 use verbund_identity::{Precondition, key_id};
 use verbund_model::resource::{Action, Contact, KeyOwner, OrgRole, Organisation, RegisteredKey};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, OrgName, PublicKey, UserId};
 use verbund_operations::changes::change;
-use verbund_operations::fingerprint::fingerprint;
-use verbund_operations::proposal::federation;
+use verbund_operations::members::fingerprint::fingerprint;
+use verbund_operations::members::proposal::federation;
+use verbund_operations::members::suspension::Members;
 use verbund_operations::resource;
-use verbund_operations::suspension::Members;
+use verbund_texts::t;
 use verbund_view::Table;
 
 use super::suspend::suspend;
 use crate::app::App;
 use crate::cli::{Confirm, NewOrganisation, OrgCommand};
-use crate::client::{Change, Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::Format;
-use crate::t;
 
 /// Default roles of a new organisation. Each of them allows its users to do something.
 const ROLES: [OrgRole; 3] = [OrgRole::Plattformbetreiber, OrgRole::Softwarebetreiber, OrgRole::CloudServiceKunde];
@@ -47,7 +46,7 @@ pub async fn ensure(client: &Client, name: &OrgName, new: NewOrganisation) -> Re
     };
     let administrator = match new.administrator {
         Some(administrator) => administrator,
-        None => verbund_operations::found::ADMINISTRATOR.parse()?,
+        None => verbund_site::found::ADMINISTRATOR.parse()?,
     };
     let roles = if new.roles.is_empty() { ROLES.to_vec() } else { new.roles };
     let command = Command::CreateOrganisation {

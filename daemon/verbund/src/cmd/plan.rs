@@ -7,23 +7,23 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use verbund_agent_core::claims;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_machine::DryRun;
 use verbund_machine::planner::Lack;
 use verbund_model::resource::Waiting;
-use verbund_operations::document::Origin;
-use verbund_operations::plan::{Planned, plan_one};
-use verbund_operations::volumes::Without;
-use verbund_operations::{apply, placing};
+use verbund_operations::documents::document::Origin;
+use verbund_operations::workloads::plan::{Planned, plan_one};
+use verbund_operations::workloads::volumes::Without;
+use verbund_operations::workloads::{apply, placing};
+use verbund_texts::t;
 use verbund_view::placements::difference;
 use verbund_view::{Paint, Tone};
 
 use crate::app::App;
 use crate::cli::{Plan, WorkloadCommand};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::print;
-use crate::t;
 
 /// Maximum number of changed fields in the output. The others are only counted.
 const SHOWN: usize = 40;

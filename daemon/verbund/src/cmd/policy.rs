@@ -1,17 +1,17 @@
 //! `verbund federation set-policy` and `verbund delete policy`: propose a change of a policy, which m coordinators
 //! must approve.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::resource::Action;
 use verbund_model::view::Kind;
 use verbund_model::{Command, Document};
-use verbund_operations::apply;
 use verbund_operations::changes::change;
+use verbund_operations::workloads::apply;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::PolicyCommand;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: PolicyCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

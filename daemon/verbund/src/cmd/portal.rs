@@ -1,13 +1,13 @@
 //! `verbund portal`: serves the catalogue and orders to other portals, shops and brokers.
 
+use verbund_client::context::Contexts;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_portal::{NewSecret, PortalConfig};
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::Portal;
-use crate::context::Contexts;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, portal: Portal) -> Result<Exit, Failure> {
     let Some(path) = portal.config else {

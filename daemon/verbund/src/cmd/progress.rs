@@ -1,18 +1,17 @@
 //! Shows the progress of a move until it is complete. The move continues if the display is closed.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_model::WorkloadName;
 use verbund_model::resource::Placement;
-use verbund_operations::placing;
-use verbund_operations::progress::{Goal, each_state, hint, settled};
-use verbund_operations::silence::Silences;
-use verbund_texts::local;
+use verbund_operations::workloads::placing;
+use verbund_operations::workloads::progress::{Goal, each_state, hint, settled};
+use verbund_operations::workloads::silence::Silences;
+use verbund_texts::{local, t};
 use verbund_view::placements::copies;
 
 use crate::app::App;
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Shows the changes of a placement until the goal is reached. Ctrl-C ends only the display, and prints the command to
 /// continue it.
@@ -28,7 +27,7 @@ pub async fn follow(
     let each = |placement: &Placement| {
         let line = placing::line(placement, &Silences::default());
         if line != last {
-            say(&format!("{}  {line}", local(crate::client::now())));
+            say(&format!("{}  {line}", local(verbund_client::now())));
             if goal == Goal::Serving
                 && let Some(hint) = hint(placement)
             {

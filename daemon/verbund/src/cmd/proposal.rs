@@ -1,27 +1,26 @@
 //! `verbund approve`, `verbund reject` and `verbund describe proposal`: proposals that several coordinators must
 //! approve.
 
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
 use verbund_model::Accepted;
 use verbund_model::resource::{Federation, Proposal};
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::changes::change;
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive;
-use verbund_operations::directive::proposed::withdrawal;
-use verbund_operations::directive::sealed::Draft;
-use verbund_operations::proposal::{act, agreement, awaits_taker, federation, heard, still_waiting};
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive;
+use verbund_operations::members::directive::proposed::withdrawal;
+use verbund_operations::members::directive::sealed::Draft;
+use verbund_operations::members::proposal::{act, agreement, awaits_taker, federation, heard, still_waiting};
 use verbund_operations::resource::by_prefix;
+use verbund_texts::t;
 use verbund_view::proposals::{details, facts};
 
 use super::directive::proposed;
 use crate::app::App;
 use crate::cli::{HashPrefix, ProposalCommand};
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::Format;
-use crate::t;
 
 pub async fn run(app: &App, command: ProposalCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -11,13 +11,13 @@ use assess::{Assessment, assess};
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use verbund_api::port::LogEndView;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::RecoverCommand;
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// How long a site may take to answer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);

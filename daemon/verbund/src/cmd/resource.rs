@@ -1,18 +1,22 @@
 //! `verbund get` and `verbund delete`: resources of any kind.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::sync::Arc;
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, Read, Watched, now, say};
 use verbund_identity::Precondition;
 use verbund_model::Command;
 use verbund_model::view::{Change as Happened, Kind, Resource};
+use verbund_operations::cache::lists::Lists as _;
 use verbund_operations::changes::change;
-use verbund_operations::directive::unrecorded;
-use verbund_operations::lists::Lists as _;
-use verbund_operations::order::statement;
-use verbund_operations::placing;
+use verbund_operations::members::directive::unrecorded;
 use verbund_operations::resource::{by_prefix, deletion, is_digest, missing, sort};
-use verbund_operations::silence::Silences;
+use verbund_operations::services::order::statement;
+use verbund_operations::workloads::placing;
+use verbund_operations::workloads::silence::Silences;
+use verbund_texts::t;
 
 use super::{directive, evidence, finding, order, secret, site, ticket, workload};
 use crate::app::App;
@@ -20,11 +24,7 @@ use crate::cli::{
     Delete, DirectiveCommand, EvidenceCommand, Filter, FindingCommand, Get, HashPrefix, IncidentCommand, List,
     SecretCommand, SiteCommand, WorkloadCommand,
 };
-use crate::client::{Change, Client, Read, Watched, now, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::Format;
-use crate::t;
 
 pub async fn get(app: &App, get: Get) -> Result<Exit, Failure> {
     if get.name.is_none()
@@ -190,7 +190,7 @@ async fn note_silence(client: &Client, kind: Kind, resources: &mut [Resource]) {
     let silences = Silences::ask(client).await;
     let placements = if kind == Kind::Workload { client.all(Kind::Placement).await } else { Ok(Vec::new()) };
     let placements = placements.unwrap_or_default().into_iter().map(|one| (one.metadata.name.clone(), one));
-    let placements: BTreeMap<String, Rc<Resource>> = placements.collect();
+    let placements: BTreeMap<String, Arc<Resource>> = placements.collect();
     resources.iter_mut().for_each(|resource| silences.note(resource, |name| placements.get(name).cloned()));
 }
 

@@ -1,14 +1,14 @@
 //! `verbund create role` and `verbund delete role`: roles of users.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::Command;
 use verbund_model::view::Kind;
 use verbund_operations::changes::{bind_role, change};
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::RoleCommand;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: RoleCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

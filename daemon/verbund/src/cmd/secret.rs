@@ -7,26 +7,24 @@ mod seal;
 use std::collections::BTreeSet;
 
 use serde_json::json;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, from_resource, say};
 use verbund_identity::Precondition;
 use verbund_model::resource::SealedSecret;
 use verbund_model::view::Kind;
 use verbund_model::{Command, SecretName, SiteName, WorkloadName};
 use verbund_operations::changes::change;
-use verbund_operations::former::Former;
+use verbund_operations::members::former::Former;
 use verbund_operations::resource::none;
-use verbund_operations::secret::sites;
-use verbund_texts::listed;
+use verbund_operations::workloads::secret::sites;
+use verbund_texts::{listed, t};
 use verbund_view::Table;
 use verbund_view::secrets::fingerprint;
 
 use crate::app::App;
 use crate::cli::SecretCommand;
-use crate::client::{Change, Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::{Format, print};
-use crate::t;
 
 pub async fn run(app: &App, command: SecretCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -5,32 +5,31 @@ mod replace;
 
 use serde_json::json;
 use verbund_api::port::WantedExclusion;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
 use verbund_identity::key_id;
 use verbund_join::code::Code;
 use verbund_model::resource::{Admission, Federation, Organisation, Site};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Accepted, Command, SiteName};
-use verbund_operations::admission::{self, waiting};
 use verbund_operations::changes::change;
-use verbund_operations::cluster::location;
-use verbund_operations::fingerprint::{Fingerprint, LEAST_DIGITS, check_fingerprint, of_request, of_site};
-use verbund_operations::placing;
-use verbund_operations::proposal::{self, still_waiting};
+use verbund_operations::members::admission::waiting;
+use verbund_operations::members::fingerprint::{Fingerprint, LEAST_DIGITS, check_fingerprint, of_request, of_site};
+use verbund_operations::members::proposal::still_waiting;
+use verbund_operations::members::suspension::Members;
+use verbund_operations::members::{admission, proposal};
 use verbund_operations::resource::{self, by_prefix};
-use verbund_operations::suspension::Members;
-use verbund_texts::{groups, local_of};
+use verbund_operations::workloads::cluster::location;
+use verbund_operations::workloads::placing;
+use verbund_texts::{groups, local_of, t};
 use verbund_view::sites::{facts, table};
 use verbund_view::{Table, kinds};
 
 use super::suspend::suspend;
 use crate::app::App;
 use crate::cli::{Confirm, HashPrefix, SiteCommand};
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::Format;
-use crate::t;
 
 pub async fn run(app: &App, command: SiteCommand) -> Result<Exit, Failure> {
     let client = app.client()?;
@@ -283,7 +282,7 @@ mod tests {
     use serde_json::json;
     use verbund_keys::{Signer as _, SoftwareKey};
     use verbund_model::Algorithm;
-    use verbund_operations::admission::open_requests;
+    use verbund_operations::members::admission::open_requests;
 
     use super::*;
 

@@ -1,20 +1,20 @@
 //! `verbund describe standby`: shows what a failover of a workload would lack.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use serde_json::{Value, json};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::WorkloadName;
 use verbund_model::view::Kind;
-use verbund_operations::lists::Lists as _;
-use verbund_operations::moves::known;
-use verbund_operations::silence::Silences;
-use verbund_operations::standby::{Check, Details, Facts, Outline, Readiness, ask_name_servers, assess};
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::workloads::moves::known;
+use verbund_operations::workloads::silence::Silences;
+use verbund_operations::workloads::standby::{Check, Details, Facts, Outline, Readiness, ask_name_servers, assess};
 use verbund_texts::both;
 use verbund_view::standby::table;
 
 use crate::app::App;
-use crate::exit::Exit;
-use crate::failure::Failure;
 
 pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
     let client = app.client()?;
@@ -23,7 +23,7 @@ pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
     let outline = [Outline::of(&workload)];
     let silences = Silences::read(&*client, &client.status().await?).await?;
     let clusters = client.all_typed(Kind::Cluster).await?;
-    let facts = Facts::read(&*client, &outline, placement.map(Rc::new), clusters, silences).await?;
+    let facts = Facts::read(&*client, &outline, placement.map(Arc::new), clusters, silences).await?;
     let report = client.why(name).await.map(|read| read.value).map_err(|failure| failure.problem().to_owned());
     let mut details = Details::read(&*client, workload, report).await?;
     if let Some(standby) = facts.standby(name) {

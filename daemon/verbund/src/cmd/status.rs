@@ -3,22 +3,21 @@
 
 use serde::Serialize;
 use verbund_api::{Status, size};
+use verbund_client::Client;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_operations::members::upgrade;
 use verbund_operations::status::{
     Elsewhere, SILENT_MS, StatusIssue, Waiting, Waits, elsewhere, is_excluded, issues_of_placings, judge, notice, role,
     to_prove, to_sign, verdict,
 };
-use verbund_operations::upgrade;
-use verbund_texts::{age, local};
+use verbund_texts::{age, local, t};
 use verbund_view::kinds::standing;
 use verbund_view::{Cell, Paint, Table, Tone};
 
 use crate::app::App;
 use crate::cli::Status as Args;
-use crate::client::Client;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::{Format, print};
-use crate::t;
 
 /// Maximum number of pending decisions of a kind. The others are only counted.
 const SHOWN: usize = 5;
@@ -198,9 +197,9 @@ fn nodes(status: &Status) -> Table {
 mod tests {
     use verbund_api::status::Notice;
     use verbund_operations::status::{example as status, issues};
+    use verbund_texts::Lang;
 
     use super::*;
-    use crate::i18n::{self, Lang};
 
     fn judged(status: &Status) -> Exit {
         verdict(&issues(status, 1_000_000))
@@ -234,7 +233,7 @@ mod tests {
     fn german_quorum_text_has_correct_plurals() {
         let said = |spare: u32| {
             let numbers = [("reachable", 3_u32.into()), ("voters", 3_u32.into()), ("spare", spare.into())];
-            i18n::text_in(Lang::De, "status-quorum-value", &numbers)
+            verbund_texts::text_in(Lang::De, "status-quorum-value", &numbers)
         };
         assert!(said(0).ends_with("keiner darf ausfallen") && said(1).ends_with("einer darf ausfallen"));
         assert!(said(2).ends_with("2 dürfen ausfallen"), "{}", said(2));

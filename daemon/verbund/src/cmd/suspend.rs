@@ -1,19 +1,19 @@
 //! `verbund suspend`: suspends members, after showing which workloads will move away.
 
 use verbund_api::port::{Drawn, WantedExclusion};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, say};
 use verbund_machine::Moved;
 use verbund_model::Command;
 use verbund_operations::changes::change;
-use verbund_operations::suspension::{self, Members};
-use verbund_texts::listed;
+use verbund_operations::members::suspension;
+use verbund_operations::members::suspension::Members;
+use verbund_texts::{listed, t};
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::Suspend;
-use crate::client::{Change, Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Shows which workloads would move, asks for confirmation, and suspends the members.
 pub async fn suspend(app: &App, client: &Client, members: Members, options: Suspend) -> Result<Exit, Failure> {

@@ -1,15 +1,15 @@
 //! `verbund create task` and `verbund close task`: tasks of organisations, with a due date.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::resource::Task;
 use verbund_model::view::Kind;
+use verbund_operations::members::task::{finish, set};
 use verbund_operations::resource::none;
-use verbund_operations::task::{finish, set};
 
 use super::resource::print_list;
 use crate::app::App;
 use crate::cli::TaskCommand;
-use crate::exit::Exit;
-use crate::failure::Failure;
 
 pub async fn run(app: &App, command: TaskCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

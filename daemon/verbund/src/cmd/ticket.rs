@@ -1,20 +1,20 @@
 //! `verbund create change`, `verbund create incident`, and `verbund close` for both: changes under which workloads
 //! move, and incidents.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_model::catalogue::ServiceOrder;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Command, WorkloadName};
+use verbund_operations::cache::lists::Lists as _;
 use verbund_operations::changes::change as one;
-use verbund_operations::lists::Lists as _;
-use verbund_operations::ticket::{awaits, is_open};
+use verbund_operations::workloads::ticket::{awaits, is_open};
+use verbund_texts::t;
 
 use super::resource::print_one;
 use crate::app::App;
 use crate::cli::{ChangeCommand, IncidentCommand};
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn change(app: &App, command: ChangeCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -2,19 +2,18 @@
 //! counts as lost, and how long a failover takes with them.
 
 use serde::Serialize;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
 use verbund_model::Command;
 use verbund_model::resource::{Action, Timings, TimingsInForce, TimingsProfile};
 use verbund_model::view::Kind;
 use verbund_operations::changes::change;
+use verbund_texts::t;
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{Span, TimingsCommand, TimingsSet};
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Time for the voters' statements, the verdict and the activation elsewhere, after lease and margin, in milliseconds.
 const ACTIVATION: u64 = 2_000;

@@ -1,11 +1,11 @@
 //! `verbund ui`: serves the web page to a browser on this machine.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_ui::Options;
 
 use crate::app::App;
 use crate::cli::Ui;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::print;
 
 pub async fn run(app: &App, args: Ui) -> Result<Exit, Failure> {

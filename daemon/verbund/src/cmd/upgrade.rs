@@ -1,17 +1,17 @@
 //! `verbund federation upgrade`: switches on the next log format, after all daemons are updated.
 
 use verbund_api::port::Formats;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::Command;
 use verbund_model::resource::Action;
 use verbund_operations::changes::change;
-use verbund_operations::upgrade::{changes, lacking, possible, proposed, waits};
+use verbund_operations::members::upgrade::{changes, lacking, possible, proposed, waits};
+use verbund_texts::t;
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::UpgradeCommand;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: UpgradeCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -1,18 +1,18 @@
 //! `verbund create user`, `verbund create key` and `verbund delete key`: users and their keys.
 
 use serde::Serialize;
+use verbund_client::Client;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_identity::key_id;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, KeyId};
 use verbund_operations::changes::{change, outcome};
 use verbund_operations::resource::by_prefix;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::UserCommand;
-use crate::client::Client;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: UserCommand) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -2,14 +2,14 @@
 
 use std::io::IsTerminal as _;
 
-use verbund_operations::document::Described;
-use verbund_operations::volumes::{Without, applied};
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
+use verbund_operations::documents::document::Described;
+use verbund_operations::workloads::volumes::{Without, applied};
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::{Agreed, Apply};
-use crate::client::{Client, say};
-use crate::failure::Failure;
-use crate::t;
 
 /// Asks in one question whether to move a workload and, if so, whether it may start with empty volumes. Fails if the user
 /// declines or has not agreed to empty volumes. With `--dry-run`, the command ends here without a message.

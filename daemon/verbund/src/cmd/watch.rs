@@ -1,14 +1,14 @@
 //! `verbund get --watch`: prints changes as they happen.
 
+use verbund_client::Watched;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_model::view::{Change, Event, Resource};
+use verbund_texts::t;
 use verbund_view::{Cell, Paint, Table, Tone};
 
 use crate::app::App;
 use crate::cli::Watch;
-use crate::client::Watched;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, watch: Watch) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -3,19 +3,19 @@
 
 use serde_json::{Value, json};
 use verbund_agent_core::claims;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_errors::phrase;
 use verbund_machine::planner::{ClusterReport, Reason, Report};
 use verbund_model::phrase::ToPhrase as _;
-use verbund_operations::why::failed;
-use verbund_operations::{database, placing, resource, volumes};
-use verbund_texts::both;
+use verbund_operations::resource;
+use verbund_operations::workloads::why::failed;
+use verbund_operations::workloads::{database, placing, volumes};
+use verbund_texts::{both, t};
 use verbund_view::{Paint, Table, Tone};
 
 use crate::app::App;
 use crate::cli::Why;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, why: Why) -> Result<Exit, Failure> {
     let client = app.client()?;

@@ -4,19 +4,23 @@
 use std::path::Path;
 
 use serde_json::json;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
 use verbund_model::resource::{Action, Placement, Workload};
 use verbund_model::view::{API_VERSION, Kind, Resource};
 use verbund_model::{Command, OrgName, WorkloadName};
 use verbund_operations::changes::change;
-use verbund_operations::document::{self, Described, Origin};
-use verbund_operations::progress::Goal;
-use verbund_operations::proposal::federation;
+use verbund_operations::documents::document;
+use verbund_operations::documents::document::{Described, Origin};
+use verbund_operations::documents::yaml::text as yaml;
+use verbund_operations::members::proposal::federation;
 use verbund_operations::resource::none;
-use verbund_operations::silence::Silences;
-use verbund_operations::unconfirmed::{Unconfirmed, unconfirmed};
-use verbund_operations::yaml::text as yaml;
-use verbund_operations::{apply, placing, ticket, volumes};
+use verbund_operations::workloads::progress::Goal;
+use verbund_operations::workloads::silence::Silences;
+use verbund_operations::workloads::unconfirmed::{Unconfirmed, unconfirmed};
+use verbund_operations::workloads::{apply, placing, ticket, volumes};
+use verbund_texts::t;
 use verbund_view::Table;
 use verbund_view::placements::copies;
 use verbund_view::workloads::{facts, mode};
@@ -24,11 +28,7 @@ use verbund_view::workloads::{facts, mode};
 use super::{data, progress};
 use crate::app::App;
 use crate::cli::{Confirm, Render, WorkloadCommand};
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::Format;
-use crate::t;
 
 pub async fn run(app: &App, command: WorkloadCommand) -> Result<Exit, Failure> {
     match command {
@@ -141,7 +141,7 @@ async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, F
         Some(placement) => unconfirmed(client, placement).await?,
         None => Vec::new(),
     };
-    let found = verbund_operations::data::everywhere(client, name).await;
+    let found = verbund_operations::workloads::data::everywhere(client, name).await;
     let value = json!({
         "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
         "data": found.as_ref().ok(),

@@ -7,15 +7,13 @@ mod tests;
 
 use std::io::{self, IsTerminal as _, Write as _};
 
+pub use format::Format;
 use serde::Serialize;
+use verbund_client::failure::Failure;
 use verbund_model::view::{API_VERSION, Resource};
-use verbund_operations::yaml::text as yaml;
+use verbund_operations::documents::yaml::text as yaml;
 use verbund_view::Paint;
 use verbund_view::kinds::of_resources;
-
-use crate::failure::Failure;
-
-pub use format::Format;
 
 /// Prints results in the chosen format.
 pub struct Output {

@@ -1,10 +1,11 @@
 //! A fork alarm blocks writes until an operator clears it. Its message names the command for that.
 
-use crate::cli::UserCli;
-use crate::cli::sites::{Site, found};
 use verbund_identity::{Head, SignedHead};
 use verbund_model::{FederationId, Hash, NodeId};
 use verbund_node::{Alarm, RaisedAlarm};
+
+use crate::cli::UserCli;
+use crate::cli::sites::{Site, found};
 
 /// Returns the alarm that a node stores after it saw two voters with different histories.
 fn fork() -> RaisedAlarm {

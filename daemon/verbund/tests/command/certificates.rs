@@ -6,12 +6,13 @@ use std::net::TcpStream;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::cli::UserCli;
-use crate::cli::sites::{Site, found, join};
 use time::OffsetDateTime;
 use verbund_keys::{
     Certificate, RevocationList, check_certificate, check_names, check_pointers, check_revocation, is_signed_by,
 };
+
+use crate::cli::UserCli;
+use crate::cli::sites::{Site, found, join};
 
 /// Requests from clients outside the federation.
 trait Outside {

@@ -4,11 +4,12 @@ use std::net::TcpListener;
 use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
-use crate::cli::{Said, UserCli};
 use data_encoding::HEXLOWER;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use verbund_kit::helm;
+
+use crate::cli::{Said, UserCli};
 
 /// A small chart with values, a helper, notes, a test and a CustomResourceDefinition.
 const FILES: [(&str, &str); 7] = [

@@ -1,8 +1,9 @@
 //! Help and errors for new users, in both languages. These commands need no daemon.
 
-use crate::cli::UserCli;
 use verbund_identity::InvitationToken;
 use verbund_model::{FederationId, Hash};
+
+use crate::cli::UserCli;
 
 #[test]
 fn help_lists_values_in_one_language() {

@@ -1,8 +1,9 @@
 //! Valid keys of coordinators, and a key that has lapsed because it was last used thirteen months ago.
 
+use verbund_identity::{Genesis, sha256};
+
 use crate::cli::sites::{Site, found};
 use crate::cli::{Running, UserCli, page, port};
-use verbund_identity::{Genesis, sha256};
 
 #[test]
 fn log_format_is_upgraded_step_by_step() {

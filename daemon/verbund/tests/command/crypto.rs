@@ -5,14 +5,15 @@ use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::sync::Arc;
 
-use crate::cli::load::Load;
-use crate::cli::sites::{Site, found, join};
-use crate::cli::{Said, UserCli, json};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::aws_lc_rs::kx_group::{SECP256R1, SECP256R1MLKEM768, SECP384R1};
 use rustls::crypto::{CryptoProvider, SupportedKxGroup, aws_lc_rs};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{ClientConfig, ClientConnection, DigitallySignedStruct, NamedGroup, SignatureScheme, Stream};
+
+use crate::cli::load::Load;
+use crate::cli::sites::{Site, found, join};
+use crate::cli::{Said, UserCli, json};
 
 /// Accepts any certificate, because the test only looks at the key exchange.
 #[derive(Debug)]

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::cli::UserCli;
 use verbund_guard::wire;
 use verbund_lease::{Denied, Grant};
+
+use crate::cli::UserCli;
 
 const BOUND: Duration = Duration::from_secs(60);
 

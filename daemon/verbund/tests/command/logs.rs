@@ -3,8 +3,9 @@
 
 use std::path::Path;
 
-use crate::cli::{Running, Said, UserCli, json, page, port, until};
 use serde_json::Value;
+
+use crate::cli::{Running, Said, UserCli, json, page, port, until};
 
 pub struct Site {
     pub name: &'static str,

@@ -3,10 +3,11 @@
 
 use std::sync::Arc;
 
+use serde_json::Value;
+
 use crate::cli::load::Load;
 use crate::cli::sites::{Site, found, join};
 use crate::cli::{Said, UserCli, json, until};
-use serde_json::Value;
 
 /// Runs `keys rotate` as the operator of nord.
 fn keys(cli: &UserCli, arguments: &[&str]) -> Said {

@@ -1,5 +1,6 @@
-use super::*;
 use verbund_audit::world::{Memory, World};
+
+use super::*;
 
 fn read_one(export: &[u8], number: u64) -> Option<Exclusion> {
     let fits = |directive: &Directive, _: &Hash| directive.number == number;

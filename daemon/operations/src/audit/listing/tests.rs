@@ -1,7 +1,7 @@
+use verbund_audit::world::{Memory, World};
 use verbund_model::Hash;
 
 use super::*;
-use verbund_audit::world::{Memory, World};
 
 fn by(owner: KeyOwner) -> Author {
     Author { key: KeyId(Hash([0xab; 32])), owner: Some(owner), number: None, display_name: None }

@@ -12,7 +12,6 @@ use axum::routing::get;
 use tokio::sync::watch;
 use verbund_agent::Monitor;
 use verbund_model::ClusterName;
-
 use verbund_serve::prometheus::{self, Page};
 use verbund_serve::{PlainLimits, serve_plain};
 

@@ -4,20 +4,19 @@ use std::path::Path;
 
 use serde_json::json;
 use verbund_audit::Anchored;
-use verbund_texts::local;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_operations::audit::listing::{Author, Listing, RecordFilter, Recorded};
+use verbund_operations::audit::{RecordCache, listing};
+use verbund_texts::{local, t};
 use verbund_view::sheet::sheet;
 use verbund_view::{Cell, Table, Tone};
 
 use super::open;
 use crate::app::App;
-use crate::audit::RecordCache;
-use crate::audit::listing::{self, Author, Listing, RecordFilter, Recorded};
 use crate::cli::AuditList;
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::{Format, print_bytes};
-use crate::{i18n, t};
 
 pub async fn run(app: &App, args: &AuditList) -> Result<Exit, Failure> {
     let filter = RecordFilter {
@@ -33,8 +32,8 @@ pub async fn run(app: &App, args: &AuditList) -> Result<Exit, Failure> {
     let sheet = args.csv.as_deref().filter(|out| *out != Path::new("-"));
     sheet.map_or(Ok(()), super::not_there)?;
     let listing = match &args.file {
-        Some(path) => listing::read_export(open(path)?, &filter, i18n::lang())?,
-        None => listing::read(&*app.client()?, &RecordCache::default(), &filter, i18n::lang()).await?,
+        Some(path) => listing::read_export(open(path)?, &filter, verbund_texts::lang())?,
+        None => listing::read(&*app.client()?, &RecordCache::default(), &filter, verbund_texts::lang()).await?,
     };
     if let Some(out) = &args.csv {
         write_sheet(out, &listing)?;

@@ -2,20 +2,20 @@
 //! is left, the next federation generation is founded from this node.
 
 use verbund_audit::Options;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_keys::SiteKeys;
 use verbund_node::RestoreAs;
-use verbund_operations::backup::Backup;
-use verbund_operations::local_site::keys_directory;
-use verbund_operations::node::New;
+use verbund_site::backup::Backup;
+use verbund_site::local_site::keys_directory;
+use verbund_site::node::New;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::BackupRestore;
-use crate::client::say;
 use crate::cmd::audit::show;
 use crate::cmd::node::{add, tell_next};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, mut args: BackupRestore) -> Result<Exit, Failure> {
     // The printed commands must work in any directory.

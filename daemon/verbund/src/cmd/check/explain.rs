@@ -1,13 +1,12 @@
 //! `verbund check --explain`: prints the manual's explanation of a finding.
 
 use serde::Serialize;
-use verbund_operations::check::NOTICES;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_site::check::NOTICES;
+use verbund_texts::{Lang, t};
 
 use crate::app::App;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::i18n::{self, Lang};
-use crate::t;
 
 /// The manual's pages with a row for each number, or for each name.
 const ENGLISH: [&str; 2] = [
@@ -29,7 +28,7 @@ struct Explained {
 }
 
 pub fn run(app: &App, number: u16) -> Result<Exit, Failure> {
-    let Some(explained) = find(number, i18n::lang()) else {
+    let Some(explained) = find(number, verbund_texts::lang()) else {
         return Err(Failure::usage(t!("check-no-number", number = number)).remedy(t!("check-no-number-remedy")));
     };
     app.output.value(&explained, || {

@@ -3,12 +3,11 @@
 use std::time::Duration;
 
 use verbund_api::size;
-use verbund_operations::check::{Finding, PATIENCE, Persistence, Verdict, What};
-use verbund_texts::{age, listed};
+use verbund_site::check::{Finding, PATIENCE, Persistence, Verdict, What};
+use verbund_texts::{age, listed, t};
 
 use super::Checked;
 use crate::cmd::network::apart;
-use crate::t;
 
 /// Returns a finding with its texts.
 pub fn of(Finding { number, verdict, what }: Finding) -> Checked {

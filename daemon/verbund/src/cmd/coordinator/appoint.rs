@@ -4,7 +4,10 @@
 use std::path::Path;
 
 use serde_json::json;
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, read_argument, say};
+use verbund_config::files;
 use verbund_identity::{AppointmentFile, sha256};
 use verbund_keys::SiteKeys;
 use verbund_machine::limits::MAX_SITE_SIGNATURES;
@@ -12,20 +15,16 @@ use verbund_model::resource::{CoordinatorSet, Der, Federation, SiteSignature};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Accepted, Command, Hash, PublicKey, SiteName};
 use verbund_operations::changes::change;
-use verbund_operations::fingerprint::fingerprint;
-use verbund_operations::local_site::LocalSite;
+use verbund_operations::members::fingerprint::fingerprint;
 use verbund_operations::resource::by_prefix;
 use verbund_operations::status::DECLARED_LOST;
-use verbund_operations::unlocking::Unlocking;
-use verbund_texts::{groups, local_of};
+use verbund_site::local_site::LocalSite;
+use verbund_site::unlocking::Unlocking;
+use verbund_texts::{groups, local_of, t};
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{AppointCommand, HashPrefix};
-use crate::client::{Client, read_argument, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::{files, t};
 
 /// Maximum size of an appointment's file, in bytes.
 const MAX_FILE: u64 = 64 * 1024;
@@ -190,7 +189,8 @@ mod tests {
         file.add(SiteSignature { site: "nord".parse().unwrap(), signature: Der(vec![1]) });
         let text = describe(&file);
         let is_shown = |key: &PublicKey| {
-            text.contains(&key.to_string()) && text.contains(&verbund_operations::fingerprint::fingerprint(key))
+            text.contains(&key.to_string())
+                && text.contains(&verbund_operations::members::fingerprint::fingerprint(key))
         };
         assert!(keys.iter().all(is_shown), "{text}");
         assert!(text.contains("abab abab") && text.contains("nord") && text.contains('4'), "{text}");

@@ -3,17 +3,16 @@
 
 use std::collections::BTreeSet;
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_model::{Command, KeyId, SiteName};
 use verbund_operations::changes::change;
-use verbund_operations::coordinators::{CoordinatorNames, no_number};
-use verbund_texts::listed;
+use verbund_operations::members::coordinators::{CoordinatorNames, no_number};
+use verbund_texts::{listed, t};
 
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Declares keys lost, by their numbers in the list. The user does so as a coordinator, or for a site.
 pub async fn declare(

@@ -1,19 +1,19 @@
 //! Compares a proposed set of coordinators with the current one, for those who propose or approve it.
 
+use verbund_client::context::Context;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_model::resource::{Action, Address};
 use verbund_model::{Command, PublicKey};
 use verbund_operations::changes::change;
-use verbund_operations::coordinators::{CoordinatorNames, replaced};
-use verbund_operations::proposal;
+use verbund_operations::members::coordinators::{CoordinatorNames, replaced};
+use verbund_operations::members::proposal;
+use verbund_texts::t;
 use verbund_view::coordinators::compare;
 
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::client::{Client, say};
-use crate::context::Context;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Proposes a new set of coordinators. `threshold` of them must approve their decisions.
 pub async fn propose(

@@ -2,10 +2,8 @@
 
 use verbund_model::crypto::{CryptoPlan, Obstacle, Straggler};
 use verbund_model::resource::{CryptoProfile, Group, KeyOwner, NotUpwards, Schutzbedarf};
-use verbund_texts::listed;
+use verbund_texts::{listed, t};
 use verbund_view::Table;
-
-use crate::t;
 
 fn group(group: &Group) -> String {
     let until = |protection| group.use_until(protection).map(|year| year.to_string());

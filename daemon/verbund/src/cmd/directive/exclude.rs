@@ -3,29 +3,28 @@
 use std::path::PathBuf;
 
 use verbund_api::port::{Drawn, WantedExclusion};
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say, sign_directive};
 use verbund_identity::directive::to_file;
 use verbund_identity::{Directive, key_id};
 use verbund_machine::Impact;
 use verbund_model::Hash;
 use verbund_model::resource::{Der, Federation, SignedDirective};
 use verbund_model::view::Kind;
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive::outlook::check_impact;
-use verbund_operations::directive::proposed::Audience;
-use verbund_operations::directive::sealed::Readers;
-use verbund_operations::directive::{self, proposed};
-use verbund_operations::exclusion::Unchanged;
-use verbund_texts::groups;
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive;
+use verbund_operations::members::directive::outlook::check_impact;
+use verbund_operations::members::directive::proposed;
+use verbund_operations::members::directive::proposed::Audience;
+use verbund_operations::members::directive::sealed::Readers;
+use verbund_operations::members::exclusion::Unchanged;
+use verbund_texts::{groups, t};
 use verbund_view::directives;
 
 use super::sign::next;
 use crate::app::App;
 use crate::cli::Exclude;
-use crate::client::{Client, say, sign_directive};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Creates the directive of an exclusion, signs it with the context's key, and writes it to a file for the other coordinators.
 pub async fn exclude(app: &App, wanted: WantedExclusion, options: Exclude, name: &str) -> Result<Exit, Failure> {

@@ -1,18 +1,19 @@
 //! `verbund approve`: signs a directive that was proposed in the log.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_model::resource::{Federation, Proposal};
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive::proposed::{Signed, add_signature};
-use verbund_operations::directive::{self, drafted};
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive;
+use verbund_operations::members::directive::drafted;
+use verbund_operations::members::directive::proposed::{Signed, add_signature};
+use verbund_texts::t;
 use verbund_view::directives;
 
 use super::{sign, submit};
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Shows a proposed directive with its impact, asks for confirmation, and signs it. After the last signature, submits it to
 /// every site.

@@ -1,17 +1,17 @@
 //! `verbund audit report`: writes a report of an exclusion, from its reason to the open tasks, to print and file.
 
 use serde_json::json;
-use verbund_operations::directive::report::Report;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_operations::audit::open;
+use verbund_operations::members::directive::report::Report;
+use verbund_texts::t;
 use verbund_view::report::{html, open as still_open};
 
 use crate::app::App;
-use crate::audit::open;
 use crate::cli::DirectiveReport;
-use crate::client::say;
 use crate::cmd::audit::not_there;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, args: &DirectiveReport) -> Result<Exit, Failure> {
     not_there(&args.out)?;

@@ -2,21 +2,21 @@
 
 use std::path::Path;
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say, sign_directive};
 use verbund_identity::Directive;
 use verbund_identity::directive::to_file;
 use verbund_machine::Impact;
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive;
-use verbund_operations::directive::outlook::{Outlook, check, outlook};
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive;
+use verbund_operations::members::directive::outlook::{Outlook, check, outlook};
+use verbund_texts::t;
 use verbund_view::directives;
 
 use super::read;
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::client::{Client, say, sign_directive};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Shows the directive in a file with its impact, asks for confirmation, and adds a signature with the context's key.
 pub async fn run(app: &App, file: &Path, confirm: &Confirm) -> Result<Exit, Failure> {

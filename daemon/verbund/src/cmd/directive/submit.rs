@@ -7,21 +7,21 @@ use std::time::Duration;
 use futures::future::join_all;
 use hyper::body::Bytes;
 use tokio::time::Instant;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_identity::directive::{from_file, to_file};
 use verbund_machine::Impact;
 use verbund_model::SiteName;
 use verbund_model::resource::SignedDirective;
-use verbund_operations::directive;
-use verbund_operations::directive::submit::{Progress, REACH, follow, hand_in};
-use verbund_operations::exclusion::Unchanged;
+use verbund_operations::members::directive;
+use verbund_operations::members::directive::submit::{Progress, REACH, follow, hand_in};
+use verbund_operations::members::exclusion::Unchanged;
+use verbund_texts::t;
 use verbund_view::directives;
 
 use crate::app::App;
 use crate::cli::Span;
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Default time to wait for receipts.
 const WAIT: Duration = Duration::from_secs(30);

@@ -1,19 +1,19 @@
 //! Lets coordinators accept or reject evidence.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
 use verbund_model::EvidenceName;
 use verbund_model::view::Kind;
+use verbund_operations::documents::yaml;
+use verbund_operations::members::review::{Reviewed, find, saying};
 use verbund_operations::resource::none;
-use verbund_operations::review::{Reviewed, find, saying};
-use verbund_operations::yaml;
+use verbund_texts::t;
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::client::{Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
 use crate::output::Format;
-use crate::t;
 
 /// Shows the evidence, asks for confirmation, and accepts or rejects it.
 pub async fn decide(

@@ -1,14 +1,14 @@
 //! `verbund keys backup-check`: checks that a restored token contains the right keys, and that they work.
 
 use serde_json::json;
-use verbund_operations::keys::backup::check as check_backup;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_site::keys::backup::check as check_backup;
+use verbund_texts::t;
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::BackupCheck;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub fn run(app: &App, check: BackupCheck) -> Result<Exit, Failure> {
     let results = check_backup(check.custody.as_ref(), &check.data_dir, &check.backup, &app.passphrase())?;

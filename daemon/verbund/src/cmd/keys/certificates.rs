@@ -3,17 +3,16 @@
 use std::collections::BTreeSet;
 
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_keys::Reason;
-use verbund_operations::keys::certificates::{chosen, issued as all, revoke as take_back};
-use verbund_texts::{listed, local};
+use verbund_site::keys::certificates::{chosen, issued as all, revoke as take_back};
+use verbund_texts::{listed, local, t};
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{KeysRevoke, RevocationReason, SiteDirectory};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Lists the issued certificates that have not expired.
 pub fn issued(app: &App, site: &SiteDirectory) -> Result<Exit, Failure> {

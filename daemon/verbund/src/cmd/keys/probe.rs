@@ -1,13 +1,13 @@
 //! `verbund keys probe`: checks which mechanisms a token lacks, and what does not work without them.
 
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
 use verbund_keys::{Mechanism, Token, TokenUri};
+use verbund_texts::t;
 use verbund_view::Table;
 
 use crate::app::App;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub fn run(app: &App, uri: &TokenUri) -> Result<Exit, Failure> {
     let missing = Token::open(uri, &app.passphrase())?.missing_mechanisms()?;

@@ -1,23 +1,20 @@
 //! `verbund keys rotate root`: replaces the root of a site.
 
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_model::NodeId;
 use verbund_model::resource::Site;
 use verbund_model::view::Kind;
-use verbund_operations::keys::root::{
-    Anchor, NextAnchor, anchors, check_withdrawable, drop_root, former, prepare, withdraw,
-};
-use verbund_operations::local_site::own_site;
-use verbund_texts::groups;
+use verbund_site::keys::root::{Anchor, NextAnchor, anchors, check_withdrawable, drop_root, former, prepare, withdraw};
+use verbund_site::local_site::own_site;
+use verbund_texts::{groups, t};
 use verbund_view::Table;
 use verbund_view::kinds::is_open_invitation;
 
 use crate::app::App;
 use crate::cli::{RootStep, RotateRoot};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, rotate: RotateRoot) -> Result<Exit, Failure> {
     if let (RootStep::Prepare, Some(out)) = (rotate.step, &rotate.out) {

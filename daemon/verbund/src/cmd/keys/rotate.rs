@@ -3,17 +3,17 @@
 use std::path::Path;
 
 use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_model::resource::{AuthorityPhase, AuthorityStep};
-use verbund_operations::keys::ca::{CaOptions, CaRequest, NextCa, Phase, Rotation, renew, renew_node, sign as sign_ca};
-use verbund_operations::local_site::own_site;
+use verbund_site::keys::ca::{CaOptions, CaRequest, NextCa, Phase, Rotation, renew, renew_node, sign as sign_ca};
+use verbund_site::local_site::own_site;
+use verbund_texts::t;
 use verbund_view::Table;
 
 use crate::app::App;
 use crate::cli::{CaStep, RotateCa, RotateCommand, SignCa};
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, command: RotateCommand) -> Result<Exit, Failure> {
     match command {

@@ -1,16 +1,16 @@
 //! `verbund keys rotate sealing`: replaces the sealing key of a site.
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_keys::{SiteKeys, StoredKey, TokenUri};
 use verbund_model::resource::SealedSecret;
-use verbund_operations::keys::sealing::{check_needless, prepare, settle};
-use verbund_operations::local_site::own_site;
+use verbund_site::keys::sealing::{check_needless, prepare, settle};
+use verbund_site::local_site::own_site;
+use verbund_texts::t;
 
 use crate::app::App;
 use crate::cli::RotateSealing;
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 pub async fn run(app: &App, rotate: RotateSealing) -> Result<Exit, Failure> {
     let client = app.client()?;

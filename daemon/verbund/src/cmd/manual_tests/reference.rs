@@ -9,9 +9,9 @@ use serde_json::{Value, json};
 use verbund_config::FIELDS;
 use verbund_machine::limits;
 use verbund_model::resource::Workload;
+use verbund_texts::{Arg, Lang};
 
 use super::root;
-use crate::i18n::{self, Arg, Lang};
 
 /// Pattern of names in the API's description.
 const NAME: &str = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$";
@@ -39,8 +39,8 @@ const BOUNDS: [(&str, u64, u64); 16] = [
 ];
 
 fn text(lang: Lang, id: &str, args: &[(&str, Arg)]) -> String {
-    assert!(i18n::exists(id), "document.ftl has no message {id}");
-    i18n::text_in(lang, id, args)
+    assert!(verbund_texts::exists(id), "document.ftl has no message {id}");
+    verbund_texts::text_in(lang, id, args)
 }
 
 /// Returns a Markdown table. The first row is the heading.

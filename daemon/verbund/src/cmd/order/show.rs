@@ -1,21 +1,19 @@
 //! Shows services, orders and statements, with what the stored resources lack.
 
-use verbund_client::from_resource;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, now, say};
 use verbund_model::catalogue::{MonthlyStatement, ServiceOrder};
 use verbund_model::resource::Incident;
 use verbund_model::view::{Kind, Resource};
-use verbund_operations::catalogue::Entry;
-use verbund_operations::catalogue::facts::Known;
-use verbund_operations::lists::Lists as _;
-use verbund_operations::order::key::OrderKeys;
-use verbund_operations::order::statement;
-use verbund_texts::happened;
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::services::catalogue::Entry;
+use verbund_operations::services::catalogue::facts::Known;
+use verbund_operations::services::order::key::OrderKeys;
+use verbund_operations::services::order::statement;
+use verbund_texts::{happened, t};
 use verbund_view::{Table, clean_text, focus, offers, orders};
 
-use crate::client::{Client, now, say};
-use crate::failure::Failure;
 use crate::output::print_bytes;
-use crate::t;
 
 /// Returns the reader's keys if the reader's organisation is a party to the order. Says why, if the reader lacks them.
 async fn keys(client: &Client, order: &ServiceOrder) -> Option<OrderKeys> {

@@ -1,10 +1,9 @@
 //! `verbund plan --server`: asks the API servers of the planned clusters what would change there.
 
 use verbund_agent_core::{TriedObject, TryOutcome};
-use verbund_operations::plan::Tried;
+use verbund_operations::workloads::plan::Tried;
+use verbund_texts::t;
 use verbund_view::{Paint, Tone};
-
-use crate::t;
 
 /// Returns true if an API server would reject an object.
 pub fn refuses(all: &[Tried]) -> bool {

@@ -3,11 +3,15 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{now, open_author, say, sign_directive};
 use verbund_identity::Directive;
 use verbund_identity::directive::{SCHEMA, to_file};
 use verbund_model::resource::{Absence, AbsentNode, Der, Order, Recovery, SignedDirective};
-use verbund_operations::coordinators::CoordinatorNames;
-use verbund_operations::directive;
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive;
+use verbund_texts::t;
 use verbund_view::directives;
 
 use super::assess::Missing;
@@ -15,11 +19,7 @@ use super::plan::{ends, missing};
 use super::{Assessment, gather};
 use crate::app::App;
 use crate::cli::RecoverDraw;
-use crate::client::{now, open_author, say, sign_directive};
 use crate::cmd::directive::next;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Creates the directive, signs it with the context's key, and writes it to a file for the other coordinators.
 pub async fn run(app: &App, wanted: RecoverDraw) -> Result<Exit, Failure> {

@@ -1,14 +1,13 @@
 //! `verbund federation recover --dry-run`: shows the state of the sites, and what a recovery would keep and lose.
 
-use verbund_texts::local;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_texts::{local, t};
 use verbund_view::Table;
 
 use super::{Assessment, gather};
 use crate::app::App;
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Shows the state. Returns exit code 4 if the quorum or the majority of sites is lost.
 pub async fn run(app: &App) -> Result<Exit, Failure> {

@@ -4,21 +4,20 @@
 use std::path::Path;
 
 use serde::Serialize;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_identity::Directive;
 use verbund_join::enrolment::Enrolment;
 use verbund_model::KeyId;
 use verbund_model::resource::{Millis, Recovery};
 use verbund_node::{LostEntry, lost_entries};
-use verbund_operations::directive;
+use verbund_operations::members::directive;
 use verbund_store::Header;
-use verbund_texts::local;
+use verbund_texts::{local, t};
 use verbund_view::{Table, directives};
 
 use crate::app::App;
-use crate::client::say;
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// An entry that the federation lost.
 #[derive(Debug, Serialize)]

@@ -1,14 +1,14 @@
 //! Shows the sites for which a secret will be sealed.
 
+use verbund_client::failure::Failure;
+use verbund_client::say;
 use verbund_model::SiteName;
-use verbund_operations::secret::recipients::Recipients;
+use verbund_operations::workloads::secret::recipients::Recipients;
+use verbund_texts::t;
 use verbund_view::secrets::table;
 
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::client::say;
-use crate::failure::Failure;
-use crate::t;
 
 /// Shows the recipients and asks for confirmation, unless the user has named them.
 pub fn confirm(app: &App, to: &Recipients, named: &[SiteName], confirm: &Confirm) -> Result<(), Failure> {

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, from_resource, say};
 use verbund_identity::Precondition;
 use verbund_join::enrolment::Enrolment;
 use verbund_keys::secret::SealingContext;
@@ -12,19 +14,15 @@ use verbund_model::resource::{CopyRole, Placement, SealedSecret, Workload};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, SecretName, SiteName, WorkloadName};
 use verbund_operations::changes::change;
-use verbund_operations::local_site::keys_directory;
 use verbund_operations::resource::none;
-use verbund_operations::secret::{Put, SecretToSeal, find, manifests, put, recipients, values};
-use verbund_operations::unlocking::Unlocking;
-use verbund_texts::listed;
+use verbund_operations::workloads::secret::{Put, SecretToSeal, find, manifests, put, recipients, values};
+use verbund_site::local_site::keys_directory;
+use verbund_site::unlocking::Unlocking;
+use verbund_texts::{listed, t};
 
 use super::outcome;
 use crate::app::App;
 use crate::cli::{SecretReseal, SecretSet};
-use crate::client::{Change, Client, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Creates a secret, or replaces its values.
 pub async fn set(app: &App, client: &Client, set: SecretSet) -> Result<Exit, Failure> {

@@ -2,21 +2,20 @@
 
 use std::path::Path;
 
-use verbund_client::from_resource;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, read_argument, say};
 use verbund_model::Command;
 use verbund_model::resource::{Action, Site};
 use verbund_model::view::Kind;
 use verbund_operations::changes::change;
-use verbund_operations::fingerprint::{check_fingerprint, of_anchors};
-use verbund_operations::proposal;
+use verbund_operations::members::fingerprint::{check_fingerprint, of_anchors};
+use verbund_operations::members::proposal;
+use verbund_texts::t;
 use verbund_view::sites::table;
 
 use crate::app::App;
 use crate::cli::Confirm;
-use crate::client::{Client, read_argument, say};
-use crate::exit::Exit;
-use crate::failure::Failure;
-use crate::t;
 
 /// Maximum size of a site's file, in bytes.
 const MAX_FILE: u64 = 128 * 1024;

@@ -1,0 +1,380 @@
+//! Turns documents into commands. An error names the path of the field, what was found and what is allowed.
+
+mod chart;
+mod dns;
+mod facts;
+pub mod fixed;
+pub mod manifests;
+pub mod names;
+#[cfg(test)]
+mod tests;
+pub mod units;
+pub mod volatile;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value, json};
+use verbund_agent_core::pods;
+use verbund_model::catalogue::OrderName;
+use verbund_model::resource::{
+    Cluster, ClusterSpec, Consent, Evidence, EvidenceKind, EvidenceSubject, FenceLevel, LicenceVeto, Millis, Mode,
+    SiteFacts, Timings, Workload, WorkloadSpec,
+};
+use verbund_model::view::Kind;
+use verbund_model::{Command, Document, Hash, OrgName, SiteName, TicketName, WorkloadName, WrittenResource};
+use verbund_texts::t;
+
+use self::chart::Chart;
+use self::volatile::Volatile;
+use crate::documents::values;
+use crate::services::order::customer::OrderSpec;
+
+/// Where a document comes from, and the command line's defaults for it.
+#[derive(Clone, Copy)]
+pub struct Origin<'a> {
+    /// The directory of the document's file. Paths in the document are relative to it.
+    pub directory: &'a Path,
+    /// The organisation, if the document names none.
+    pub organisation: Option<&'a OrgName>,
+    /// The federation's clusters, if they were read. Charts are rendered for them.
+    pub clusters: &'a [Cluster],
+}
+
+/// Reads a `spec` strictly. Fails with the path of the field and what is wrong with it.
+pub fn read<T: DeserializeOwned>(spec: Value) -> Result<T, String> {
+    serde_path_to_error::deserialize(spec).map_err(|error| wrong("spec", &error))
+}
+
+/// Returns which field below `parent` is wrong, and why. If YAML read a text as another type, the error suggests
+/// quotes.
+pub fn wrong(parent: &str, error: &serde_path_to_error::Error<serde_json::Error>) -> String {
+    let (path, reason) = (error.path().to_string(), error.inner().to_string());
+    let parts: Vec<&str> = [parent, &path].into_iter().filter(|part| !matches!(*part, "" | ".")).collect();
+    let field = if parts.is_empty() { String::new() } else { format!("{}: ", parts.join(".")) };
+    let typed =
+        ["integer", "floating point", "boolean"].iter().any(|kind| reason.contains(&format!("invalid type: {kind}")));
+    let quotes = if typed && reason.contains("string") { t!("document-quotes") } else { String::new() };
+    format!("{field}{}{quotes}", verbund_texts::form(&reason))
+}
+
+/// Parses the name in `metadata`.
+pub fn named<T: std::str::FromStr<Err: std::error::Error + 'static>>(name: &str) -> Result<T, String> {
+    name.parse().map_err(|error: T::Err| format!("metadata.name: {}", verbund_errors::chain(&error)))
+}
+
+/// Parses a time in RFC 3339, or in milliseconds since 1970.
+fn time(field: &str, value: &Value) -> Result<Millis, String> {
+    let found = value.as_u64().or_else(|| {
+        let time: jiff::Timestamp = value.as_str()?.parse().ok()?;
+        u64::try_from(time.as_millisecond()).ok()
+    });
+    found.ok_or_else(|| t!("document-time", field = field, found = value.to_string()))
+}
+
+/// A workload as its document describes it.
+#[derive(Clone, Debug)]
+pub struct Described {
+    pub workload: Workload,
+    /// For each manifest, the places whose values its chart generates at each rendering.
+    pub volatile: Vec<Volatile>,
+}
+
+/// Fields of a workload's document besides those of [`WorkloadSpec`].
+const OWN_FIELDS: &[&str] = &["organisation", "customer", "manifestFiles", "chart"];
+
+/// Fails if a workload's document has an unknown field. This is checked before missing fields, because a mistyped field is both.
+fn check_fields(fields: &Map<String, Value>) -> Result<(), String> {
+    let known = || OWN_FIELDS.iter().chain(values::fields::<WorkloadSpec>()).copied();
+    let Some(unknown) = fields.keys().find(|field| known().all(|known| known != field.as_str())) else {
+        return Ok(());
+    };
+    let field = format!("spec.{unknown}");
+    Err(match known().find(|known| values::is_similar(unknown, known)) {
+        Some(near) => t!("document-unknown-near", field = field, near = near),
+        None => t!("document-unknown", field = field, allowed = known().collect::<Vec<_>>().join(", ")),
+    })
+}
+
+/// Reads a workload's document: its own fields, and those of [`WorkloadSpec`].
+pub fn workload(name: &str, mut spec: Value, origin: Origin<'_>) -> Result<Described, String> {
+    let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
+    check_fields(fields)?;
+    // The log refuses these fields without a value, because earlier releases do. Templates often write them like that.
+    let is_empty = |value: &Value| value.is_null() || value.as_array().is_some_and(Vec::is_empty);
+    fields.retain(|field, value| !(matches!(field.as_str(), "data" | "names") && is_empty(value)));
+    let organisation = match fields.remove("organisation") {
+        Some(value) => at("organisation", value)?,
+        None => origin.organisation.cloned().ok_or_else(|| t!("apply-no-organisation"))?,
+    };
+    let customer = fields.remove("customer").map(|value| at("customer", value)).transpose()?.flatten();
+    let name: WorkloadName = named(name)?;
+    let (files, chart) = (fields.remove("manifestFiles"), fields.remove("chart"));
+    let mut volatile = Vec::new();
+    if files.is_some() || chart.is_some() || fields.contains_key("manifests") {
+        let mut all = match fields.remove("manifests") {
+            None => Vec::new(),
+            Some(Value::Array(inline)) => inline,
+            Some(_) => return Err(t!("document-list", field = "spec.manifests")),
+        };
+        if let Some(files) = files {
+            let files: Vec<String> = at("manifestFiles", files)?;
+            all = manifests::with_files(all, &files, origin.directory)?;
+        }
+        all = manifests::documents(all)?;
+        all.retain(|object| !manifests::is_plain_namespace(object, name.as_str()));
+        volatile.resize(all.len(), Volatile::new());
+        if let Some(chart) = chart {
+            let chart: Chart = at("chart", chart)?;
+            let wanted = at("requirements", fields.get("requirements").cloned().unwrap_or_default())?;
+            let rendered = chart.render(name.as_str(), &wanted, origin.clusters, origin.directory);
+            let (objects, new): (Vec<Value>, Vec<Volatile>) =
+                rendered.map_err(|reason| format!("spec.chart: {reason}"))?.into_iter().unzip();
+            all.extend(manifests::documents(objects)?);
+            volatile.extend(new);
+        }
+        fields.insert("manifests".to_owned(), Value::Array(all));
+    }
+    let mut spec: WorkloadSpec = read(spec)?;
+    if spec.mode == (Mode::Exclusive { fence: FenceLevel::Guard }) {
+        for manifest in &mut spec.manifests {
+            let mut marked = manifest.to_value();
+            pods::mark(&mut marked);
+            *manifest = Document::from_value(&marked).unwrap_or_else(|| manifest.clone());
+        }
+    }
+    let workload = Workload { name, organisation, customer, spec, deleting: false };
+    manifests::judge(&workload)?;
+    Ok(Described { workload, volatile })
+}
+
+/// Reads one field of a spec.
+fn at<T: DeserializeOwned>(field: &str, value: Value) -> Result<T, String> {
+    read::<T>(value).map_err(|reason| reason.replacen("spec", &format!("spec.{field}"), 1))
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct EvidenceFields {
+    subject: EvidenceSubject,
+    kind: EvidenceKind,
+    issuer: String,
+    document: Hash,
+    valid_until: Value,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct ConsentFields {
+    customer: OrgName,
+    workload: Option<WorkloadName>,
+    #[serde(default)]
+    sites: BTreeSet<SiteName>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct ExceptionFields {
+    rule: String,
+    workload: WorkloadName,
+    reason: String,
+    until: Value,
+}
+
+/// `organisation` follows from the workload and is ignored.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct ChangeFields {
+    workload: WorkloadName,
+    description: String,
+    #[serde(default, rename = "organisation")]
+    _organisation: Option<OrgName>,
+}
+
+/// Returns the change that makes a resource match its document, or `None` for kinds that are not read here. A cluster
+/// keeps its site and the key of its agent, which the caller adds ([`RequestedChange::Cluster`]).
+pub fn requested(kind: Kind, name: &str, spec: &Value, origin: Origin<'_>) -> Result<Option<RequestedChange>, String> {
+    let spec = spec.clone();
+    // The command first shows what will stop.
+    if kind == Kind::NodeAbsence {
+        return Err(t!("apply-use", command = "verbund node away"));
+    }
+    if kind.written_from().is_some() {
+        return written(kind, name, spec)
+            .map(|resource| Some(RequestedChange::Commands(vec![Command::Apply { resource }])));
+    }
+    let command = match kind {
+        Kind::Workload => return workload(name, spec, origin).map(|w| Some(RequestedChange::Workload(Box::new(w)))),
+        Kind::Order => {
+            let order = RequestedChange::Order(named(name)?, Box::new(names::read("spec", &spec)?));
+            return Ok(Some(order));
+        }
+        Kind::Cluster => return cluster(name, spec).map(Some),
+        Kind::Site => return site(name, spec).map(|commands| Some(RequestedChange::Commands(commands))),
+        Kind::Organisation => {
+            return organisation(name, spec).map(|command| Some(RequestedChange::Commands(vec![command])));
+        }
+        Kind::Evidence => {
+            let EvidenceFields { subject, kind, issuer, document, valid_until } = read(spec)?;
+            let valid_until = time("spec.validUntil", &valid_until)?;
+            let evidence = Evidence { name: named(name)?, subject, kind, issuer, document, valid_until };
+            Command::ApplyEvidence { evidence }
+        }
+        Kind::Consent => {
+            let ConsentFields { customer, workload, sites } = read(spec)?;
+            let wanted = named::<WorkloadName>(name)?;
+            if let Some(other) = workload.filter(|workload| *workload != wanted) {
+                return Err(t!(
+                    "document-other-name",
+                    field = "spec.workload",
+                    found = other.to_string(),
+                    wanted = name
+                ));
+            }
+            Command::GiveConsent { consent: Consent { customer, workload: wanted, sites } }
+        }
+        Kind::LicenceVeto => {
+            let veto: LicenceVeto = read(spec)?;
+            let wanted = format!("{}.{}", veto.site, veto.workload);
+            if name != wanted {
+                return Err(t!("document-other-name", field = "metadata.name", found = name, wanted = wanted));
+            }
+            Command::SetLicenceVeto { veto }
+        }
+        Kind::Exception => {
+            let ExceptionFields { rule, workload, reason, until } = read(spec)?;
+            let until = time("spec.until", &until)?;
+            Command::RequestException { name: named(name)?, rule, workload, reason, until }
+        }
+        Kind::Change => {
+            let ChangeFields { workload, description, .. } = read(spec)?;
+            Command::OpenChange { name: named::<TicketName>(name)?, workload, description }
+        }
+        Kind::Timings => {
+            let read: TimingsFields = read(spec)?;
+            let action = verbund_model::resource::Action::SetTimings { timings: read.timings };
+            Command::Propose { action }
+        }
+        Kind::CryptoProfile => return Err(t!("apply-use", command = "verbund federation set-crypto")),
+        // A document would contain unencrypted values, or values that were sealed for one revision only.
+        Kind::Secret => return Err(t!("apply-use", command = "verbund secret set")),
+        Kind::Finding => return Err(t!("apply-use", command = "verbund create finding")),
+        Kind::Contact => return Err(t!("apply-use", command = "verbund update org")),
+        Kind::EvidenceReview => return Err(t!("apply-use", command = "verbund approve evidence")),
+        _ => return Ok(None),
+    };
+    Ok(Some(RequestedChange::Commands(vec![command])))
+}
+
+/// Reads a resource of a kind that is written as a whole.
+fn written(kind: Kind, name: &str, mut spec: Value) -> Result<WrittenResource, String> {
+    let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
+    for field in kind.times() {
+        if let Some(value) = fields.get_mut(*field) {
+            *value = json!(time(&format!("spec.{field}"), value)?);
+        }
+    }
+    // Copies `metadata.name` into the spec, where the model expects it. A different value there is an error.
+    let named_by = kind.named_by();
+    if let Some(found) = fields.insert(named_by.to_owned(), json!(name)).filter(|found| found != name) {
+        let field = format!("spec.{named_by}");
+        return Err(t!("document-other-name", field = field, found = found.to_string(), wanted = name));
+    }
+
+    match kind {
+        Kind::Zone => dns::zone(fields)?,
+        Kind::ClusterAddresses => dns::check_addresses(fields, "addresses")?,
+        _ => {}
+    }
+
+    let mut variant = kind.as_str().to_owned();
+    variant[..1].make_ascii_lowercase();
+    serde_path_to_error::deserialize(json!({ variant.as_str(): spec })).map_err(|error| {
+        let reason = wrong("", &error).replacen(&format!("{variant}.{named_by}"), "metadata.name", 1);
+        reason.replacen(&variant, "spec", 1)
+    })
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct TimingsFields {
+    timings: Timings,
+}
+
+/// The change that a document asks for.
+#[derive(Clone, Debug)]
+pub enum RequestedChange {
+    /// These commands, one after the other.
+    Commands(Vec<Command>),
+    /// A workload. The user may already have seen its plan.
+    Workload(Box<Described>),
+    /// An order, whose request is not sealed yet.
+    Order(OrderName, Box<OrderSpec>),
+    /// New properties of an existing cluster.
+    Cluster {
+        /// The cluster's site, if the document names it. A cluster never moves to another site.
+        site: Option<SiteName>,
+        spec: Box<ClusterSpec>,
+    },
+}
+
+fn cluster(name: &str, mut spec: Value) -> Result<RequestedChange, String> {
+    named::<verbund_model::ClusterName>(name)?;
+    let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
+    let site = fields.remove("site").map(|value| at("site", value)).transpose()?;
+    Ok(RequestedChange::Cluster { site, spec: Box::new(read(spec)?) })
+}
+
+/// Reads an organisation. Only its windows and freezes can be changed this way. Other fields that `get` prints are ignored.
+fn organisation(name: &str, mut spec: Value) -> Result<Command, String> {
+    let organisation: OrgName = named(name)?;
+    let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
+    let known = ["maintenance", "displayName", "roles", "parent"];
+    if let Some(unknown) = fields.keys().find(|key| !known.contains(&key.as_str())) {
+        return Err(t!("document-unknown", field = format!("spec.{unknown}"), allowed = "maintenance"));
+    }
+    let given = fields.remove("maintenance").ok_or_else(|| t!("apply-use", command = "verbund create org"))?;
+    Ok(Command::SetOrganisationMaintenance { organisation, maintenance: at("maintenance", given)? })
+}
+
+/// Reads a site. Its Land, facts, windows and freezes can be changed this way. Other fields that `get` prints are ignored.
+fn site(name: &str, mut spec: Value) -> Result<Vec<Command>, String> {
+    let site: SiteName = named(name)?;
+    let fields = spec.as_object_mut().ok_or_else(|| t!("document-object", field = "spec"))?;
+    let unknown = fields.keys().find(|key| {
+        let shown = ["organisation", "anchors", "issuingKey", "authorities", "retired", "sealingKey"];
+        !["land", "facts", "maintenance"].contains(&key.as_str()) && !shown.contains(&key.as_str())
+    });
+    if let Some(unknown) = unknown {
+        return Err(t!("document-unknown", field = format!("spec.{unknown}"), allowed = "land, facts, maintenance"));
+    }
+    let mut commands = Vec::new();
+    if let Some(land) = fields.remove("land") {
+        commands.push(Command::UpdateSite { site: site.clone(), land: at("land", land)? });
+    }
+    if let Some(given) = fields.remove("facts").filter(|facts| !facts.is_null()) {
+        let facts: SiteFacts = at("facts", facts::in_millionths(given)?)?;
+        facts::check_country(&facts.country)?;
+        commands.push(Command::SetSiteFacts { site: site.clone(), facts });
+    }
+    if let Some(given) = fields.remove("maintenance") {
+        commands.push(Command::SetSiteMaintenance { site, maintenance: at("maintenance", given)? });
+    }
+    if commands.is_empty() {
+        return Err(t!("document-nothing", allowed = "land, facts, maintenance"));
+    }
+    Ok(commands)
+}
+
+/// Returns a workload's spec in the form in which `get` shows it, for comparisons.
+#[must_use]
+pub fn shown(workload: &Workload) -> Value {
+    let mut spec = json!(workload.spec);
+    if let Some(fields) = spec.as_object_mut() {
+        fields.insert("organisation".to_owned(), json!(workload.organisation));
+        fields.insert("customer".to_owned(), json!(workload.customer));
+    }
+    spec
+}

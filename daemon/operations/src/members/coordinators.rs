@@ -1,0 +1,101 @@
+//! Names of coordinators. The log contains their keys, and the display name that each has chosen.
+
+use std::borrow::Borrow;
+use std::collections::BTreeMap;
+
+use verbund_client::failure::Failure;
+use verbund_client::{Change, from_resource};
+use verbund_model::resource::{CoordinatorName, CoordinatorSet};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{Command, KeyId, PublicKey, WrittenResource};
+use verbund_texts::t;
+
+use crate::cache::lists::Lists;
+
+#[derive(Clone, Debug, Default)]
+pub struct CoordinatorNames(BTreeMap<KeyId, CoordinatorName>);
+
+impl CoordinatorNames {
+    /// Reads the names that the site knows. A site of an earlier release knows none.
+    pub async fn read(lists: &impl Lists) -> Self {
+        Self::of(&lists.all(Kind::CoordinatorName).await.unwrap_or_default())
+    }
+
+    /// Takes the names from a list of resources.
+    #[must_use]
+    pub fn of(resources: &[impl Borrow<Resource>]) -> Self {
+        let names = resources.iter().filter_map(|one| from_resource::<CoordinatorName>(one.borrow()).ok());
+        Self(names.map(|named| (named.key, named)).collect())
+    }
+
+    /// Returns the name that the coordinator with this key has chosen.
+    #[must_use]
+    pub fn get(&self, key: &KeyId) -> Option<&CoordinatorName> {
+        self.0.get(key)
+    }
+
+    /// Describes the coordinator by its name or its number in the list. See [`called`].
+    #[must_use]
+    pub fn called(&self, number: usize, key: &KeyId) -> String {
+        called(self.get(key).map(|named| named.display_name.as_str()), Some(number), key)
+    }
+}
+
+/// Describes a coordinator by its display name, or otherwise by its number in the list, if the key is still there. The
+/// beginning of the key is always added, because it is unique.
+#[must_use]
+pub fn called(name: Option<&str>, number: Option<usize>, key: &KeyId) -> String {
+    let key = key.0.short();
+    match (name, number) {
+        (Some(name), Some(_)) => t!("coordinator-named", name = name, key = key),
+        (Some(name), None) => t!("coordinator-named-before", name = name, key = key),
+        (None, Some(number)) => t!("proposal-coordinator", number = number, key = key),
+        (None, None) => t!("audit-by-coordinator", key = key),
+    }
+}
+
+/// Returns the change with which a coordinator sets its name.
+#[must_use]
+pub fn name(named: CoordinatorName) -> Change {
+    let about = t!("about-coordinator-name", name = named.display_name.as_str());
+    let command = Command::Apply { resource: WrittenResource::CoordinatorName(named) };
+    Change { about, command, precondition: None }
+}
+
+/// Returns the coordinators' keys with the one at `number` replaced. Numbers start at 1.
+pub fn replaced(now: &CoordinatorSet, number: usize, key: PublicKey) -> Result<Vec<PublicKey>, Failure> {
+    let mut keys = now.keys.clone();
+    let old = number.checked_sub(1).and_then(|at| keys.get_mut(at)).ok_or_else(|| no_number(number, now.keys.len()))?;
+    *old = key;
+    Ok(keys)
+}
+
+/// Returns the failure for a number that no coordinator has.
+pub fn no_number(number: usize, count: usize) -> Failure {
+    Failure::usage(t!("coordinator-no-number", number = number, count = count))
+        .remedy(t!("coordinator-no-number-remedy"))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use verbund_model::Hash;
+
+    use super::*;
+
+    #[test]
+    fn coordinators_are_shown_with_name_and_key() {
+        let (ada, other) = (KeyId(Hash([7; 32])), KeyId(Hash([8; 32])));
+        let at = "2026-11-22T16:04:31.000Z";
+        let resource: Resource = serde_json::from_value(json!({
+            "apiVersion": "verbund.de/v1", "kind": "CoordinatorName",
+            "metadata": { "name": ada.to_string(), "resourceVersion": 1, "created": at, "changed": at },
+            "spec": { "key": ada, "displayName": "Ada", "organisation": "kost", "contact": "" },
+        }))
+        .unwrap();
+        let names = CoordinatorNames::of(&[resource]);
+        let text = names.called(2, &ada);
+        assert!(text.contains("Ada") && text.contains(&ada.0.short()), "{text}");
+        assert!(!names.called(1, &other).contains("Ada"));
+    }
+}

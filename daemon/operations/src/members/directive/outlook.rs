@@ -1,0 +1,84 @@
+//! The current impact of an exclusion, for the coordinators who are asked to sign it.
+
+use std::time::Duration;
+
+use verbund_api::port::{Drawn, WantedExclusion};
+use verbund_client::Client;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_identity::Directive;
+use verbund_machine::Impact;
+use verbund_model::resource::Order;
+use verbund_texts::t;
+
+use crate::members::directive;
+use crate::members::exclusion::Unchanged;
+
+/// Time limit for a site to compute the impact. Without a network, no site answers.
+const IMPACT_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The current impact of an exclusion, with warnings for the next signer.
+#[derive(Default)]
+pub struct Outlook {
+    /// `None` if no site could compute it, or if the directive is not an exclusion.
+    pub impact: Option<Impact>,
+    pub unchanged: Unchanged,
+    /// Reasons why the impact may be wrong or unknown.
+    pub warnings: Vec<String>,
+}
+
+/// Computes again what the first signer saw when the exclusion was drafted. Never asks a site to be excluded.
+pub async fn outlook(client: &Client, directive: &Directive) -> Outlook {
+    let Some(wanted) = excluding(directive) else { return Outlook::default() };
+    let drawn = async {
+        match client.turn_from(&wanted).await? {
+            None => client.draw_up(&wanted).await,
+            Some(site) => Err(Failure::new(t!("directive-only-target", site = site.as_str()))),
+        }
+    };
+    let reason = match tokio::time::timeout(IMPACT_TIMEOUT, drawn).await {
+        Ok(Ok(Drawn { directive: now, impact })) => {
+            let other = (now.order != directive.order).then(|| t!("directive-other-order"));
+            let unchanged = Unchanged::read(client, &impact).await;
+            return Outlook { impact: Some(impact), unchanged, warnings: other.into_iter().collect() };
+        }
+        Ok(Err(failure)) => failure.problem().to_owned(),
+        Err(_) => t!("client-deadline", seconds = IMPACT_TIMEOUT.as_secs()),
+    };
+    Outlook { warnings: vec![t!("directive-no-impact", reason = reason)], ..Outlook::default() }
+}
+
+/// Fails if an exclusion can no longer be recorded, or would now cost the quorum although its first signer did not accept that.
+pub fn check(directive: &Directive, impact: &Impact) -> Result<(), Failure> {
+    let draft_again = t!("proposal-overtaken-remedy", command = directive::command(&directive.order));
+    check_impact(impact, directive.accept_quorum_loss).map_err(|failure| failure.and_remedy(&draft_again))
+}
+
+/// Fails if the log could not record the exclusion, or if it costs the quorum and `accepts_quorum_loss` is false.
+pub fn check_impact(impact: &Impact, accepts_quorum_loss: bool) -> Result<(), Failure> {
+    if !impact.possible {
+        return Err(Failure::new(t!("directive-nobody-left")).remedy(t!("directive-nobody-left-remedy")));
+    }
+    if !impact.quorum.survives && !accepts_quorum_loss {
+        return Err(Failure::new(t!("directive-quorum"))
+            .remedy(t!("directive-quorum-remedy"))
+            .exit_with(Exit::CheckFailed));
+    }
+    Ok(())
+}
+
+/// Returns the request from which an exclusion was drafted.
+pub(super) fn excluding(directive: &Directive) -> Option<WantedExclusion> {
+    let (reason, accept_quorum_loss) = (directive.order.reason().to_owned(), directive.accept_quorum_loss);
+    match &directive.order {
+        Order::ExcludeSite { site, .. } => {
+            Some(WantedExclusion::ExcludeSite { site: site.clone(), reason, accept_quorum_loss })
+        }
+        Order::ExcludeOrganisation { organisation, .. } => Some(WantedExclusion::ExcludeOrganisation {
+            organisation: organisation.clone(),
+            reason,
+            accept_quorum_loss,
+        }),
+        Order::Recover(_) => None,
+    }
+}

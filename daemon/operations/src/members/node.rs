@@ -1,0 +1,4 @@
+//! Nodes that are away for a while, or lost.
+
+pub mod away;
+pub mod lost;

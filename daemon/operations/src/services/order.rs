@@ -1,0 +1,234 @@
+//! Orders of services: the steps of customers and providers, and what waits for a provider.
+
+pub mod customer;
+pub mod delivery;
+pub mod fulfil;
+mod jobs;
+pub mod key;
+pub mod request;
+pub mod sealed;
+pub mod serve;
+pub mod statement;
+mod transfer;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, from_resource, now};
+use verbund_identity::Precondition;
+use verbund_model::catalogue::{OfferVersion, OrderName, OrderState, OrderStep, SealedPart, ServiceOrder};
+use verbund_model::resource::{Incident, Millis, OrganisationKey};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{Accepted, Command, OrgName, PlanName};
+use verbund_texts::{listed, t, utc};
+
+use crate::cache::lists::Lists;
+use crate::resource;
+use crate::status::Waits;
+
+/// A service needs a restore drill within this time (DVS-014).
+const DRILL_INTERVAL: Millis = 365 * 24 * 60 * 60 * 1000;
+
+/// An order, with the version in which it was read.
+pub struct Found {
+    pub order: ServiceOrder,
+    pub version: u64,
+}
+
+impl Found {
+    pub fn of(resource: &Resource) -> Result<Self, Failure> {
+        Ok(Self { order: from_resource(resource)?, version: resource.metadata.resource_version })
+    }
+
+    /// Fails if there is no such order.
+    pub async fn read(client: &Client, name: &OrderName) -> Result<Self, Failure> {
+        let read = client.get(Kind::Order, name.as_str()).await?;
+        Self::of(&read.ok_or_else(|| resource::none(Kind::Order, name.as_str()))?.value)
+    }
+
+    /// Returns a step that the log refuses if the order has changed. So nobody approves a change that they have not seen.
+    #[must_use]
+    pub fn step(&self, step: OrderStep) -> Change {
+        Change { precondition: Some(Precondition::Version(self.version)), ..change(&self.order.name, step) }
+    }
+
+    /// Takes a step, so that another one can follow.
+    pub async fn take(&mut self, client: &Client, step: OrderStep) -> Result<Accepted, Failure> {
+        let accepted = client.write_if(self.step(step)).await?;
+        if let Accepted::Changed { version } = accepted {
+            self.version = version;
+        }
+        Ok(accepted)
+    }
+
+    /// Returns the step with which the provider says no in the order's state.
+    #[must_use]
+    pub fn declining(&self, reason: String) -> OrderStep {
+        match self.order.state {
+            OrderState::Providing => OrderStep::Fail { reason },
+            _ => OrderStep::Refuse { reason },
+        }
+    }
+}
+
+/// Returns the version, plan and request that the customer asked for last.
+#[must_use]
+pub fn latest(order: &ServiceOrder) -> (&OfferVersion, &PlanName, &SealedPart) {
+    let present = (&order.version, &order.plan, &order.request);
+    order.wanted.as_ref().map_or(present, |wanted| (&wanted.version, &wanted.plan, &wanted.request))
+}
+
+#[must_use]
+pub fn state_word(state: OrderState) -> String {
+    match state {
+        OrderState::Waiting => t!("order-state-waiting"),
+        OrderState::Providing => t!("order-state-providing"),
+        OrderState::Active => t!("order-state-active"),
+        OrderState::Ending => t!("order-state-ending"),
+        OrderState::Retained => t!("order-state-retained"),
+        OrderState::Closed => t!("order-state-closed"),
+        OrderState::Refused => t!("order-state-refused"),
+        OrderState::Withdrawn => t!("order-state-withdrawn"),
+        OrderState::Failed => t!("order-state-failed"),
+    }
+}
+
+/// Returns a step with its description.
+#[must_use]
+pub fn change(name: &OrderName, step: OrderStep) -> Change {
+    let about = t!("about-order", order = name.as_str(), step = step_word(&step));
+    Change { about, command: Command::Order { name: name.clone(), step }, precondition: None }
+}
+
+/// Describes a step in a few words.
+#[must_use]
+pub fn step_word(step: &OrderStep) -> String {
+    match step {
+        OrderStep::Place { entry, plan, .. } => t!("order-step-place", entry = entry.as_str(), plan = plan.as_str()),
+        OrderStep::Change { plan, .. } => t!("order-step-change", plan = plan.as_str()),
+        OrderStep::End {} => t!("order-step-end"),
+        OrderStep::ReleaseData {} => t!("order-step-release"),
+        OrderStep::Approve {} => t!("order-step-approve"),
+        OrderStep::Refuse { .. } => t!("order-step-refuse"),
+        OrderStep::SetAccess { .. } => t!("order-step-access"),
+        OrderStep::Provided {} => t!("order-step-provided"),
+        OrderStep::Fail { .. } => t!("order-step-fail"),
+        OrderStep::Terminate { .. } => t!("order-step-terminate"),
+        OrderStep::Stopped {} => t!("order-step-stopped"),
+        OrderStep::Cleared {} => t!("order-step-cleared"),
+        OrderStep::Usage { unit, quantity, .. } => {
+            t!("order-step-usage", unit = unit.as_str(), quantity = quantity.to_string())
+        }
+        OrderStep::Exported { .. } => t!("order-step-exported"),
+        OrderStep::Drilled { .. } => t!("order-step-drilled"),
+    }
+}
+
+/// What a provider has to do about an order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Due {
+    /// A person must approve or refuse the order, or its change.
+    Approval,
+    /// The service must be set up or changed.
+    Providing,
+    /// The order has a new provider, who must set new access data.
+    Access,
+    Stopping,
+    Clearing,
+    /// There was no restore drill for a year.
+    Drill,
+    /// The order has an open incident.
+    Incident,
+}
+
+impl Due {
+    #[must_use]
+    pub fn of(order: &ServiceOrder, now: Millis) -> Option<Self> {
+        let serves = order.serves(now);
+        let proven = order.drill.map(|drill| drill.at).or(order.activated).unwrap_or(now);
+        Some(match (order.state, order.wanted.as_ref().filter(|_| serves)) {
+            (OrderState::Waiting, _) => Self::Approval,
+            (OrderState::Providing, _) => Self::Providing,
+            _ if serves && order.access.is_none() => Self::Access,
+            (_, Some(wanted)) if wanted.approved => Self::Providing,
+            (_, Some(_)) => Self::Approval,
+            (OrderState::Ending, _) if !serves => Self::Stopping,
+            (OrderState::Retained, _) if order.is_over(now) => Self::Clearing,
+            // A drill needs a workload that can be copied.
+            _ if serves && order.has_workload && now.saturating_sub(proven) > DRILL_INTERVAL => Self::Drill,
+            _ => return None,
+        })
+    }
+
+    /// Returns true if `order serve` leaves this work to a person.
+    #[must_use]
+    pub const fn needs_a_person(self, order: &ServiceOrder) -> bool {
+        order.is_by_hand() || matches!(self, Self::Approval | Self::Drill | Self::Incident)
+    }
+
+    /// Describes the work for this number of orders.
+    #[must_use]
+    pub fn text(self, count: usize) -> String {
+        match self {
+            Self::Approval => t!("order-due-approval", count = count),
+            Self::Providing => t!("order-due-providing", count = count),
+            Self::Access => t!("order-due-access", count = count),
+            Self::Stopping => t!("order-due-stopping", count = count),
+            Self::Clearing => t!("order-due-clearing", count = count),
+            Self::Drill => t!("order-due-drill", count = count),
+            Self::Incident => t!("order-due-incident", count = count),
+        }
+    }
+
+    /// Returns the command that does the work.
+    #[must_use]
+    pub fn command(self, order: &ServiceOrder) -> String {
+        let name = &order.name;
+        match self {
+            Self::Approval => format!("verbund approve order {name}"),
+            Self::Drill => format!("verbund order fulfil {name} --drill -f delivery.yaml"),
+            Self::Incident => format!("verbund describe order {name}"),
+            Self::Access if order.is_by_hand() => format!("verbund order fulfil {name} --access access.yaml"),
+            _ if order.is_by_hand() => format!("verbund order fulfil {name}"),
+            _ => format!("verbund order fulfil {name} -f delivery.yaml"),
+        }
+    }
+}
+
+/// Returns what waits for the reader's organisation as a provider. Each kind of work has one entry, for its oldest order.
+pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
+    const NAMED: usize = 5;
+    let Some(own) = lists.own_organisation().await else { return Ok(Vec::new()) };
+    // Without the key, an organisation has no orders. Asking for it spares most readers the long list.
+    if !lists.all_typed::<OrganisationKey>(Kind::OrganisationKey).await?.iter().any(|key| key.organisation == own) {
+        return Ok(Vec::new());
+    }
+    let all = lists.remembered(format!("work of {own}"), &[Kind::Order, Kind::Incident], work_of(lists, &own)).await?;
+    let waits = all.iter().filter_map(|(&due, orders)| {
+        let oldest = orders.iter().min_by_key(|order| order.since)?;
+        let names = listed(orders.iter().take(NAMED).map(|order| &order.name))
+            + if orders.len() > NAMED { ", …" } else { "" };
+        let (text, command) = (format!("{} ({names})", due.text(orders.len())), due.command(oldest));
+        Some((
+            due,
+            Waits { name: oldest.name.to_string(), since: utc(oldest.since), text, command, mine: true, urgent: false },
+        ))
+    });
+    Ok(waits.collect())
+}
+
+/// Returns the orders for which a provider has work, by its kind.
+async fn work_of(lists: &impl Lists, own: &OrgName) -> Result<BTreeMap<Due, Vec<Arc<ServiceOrder>>>, Failure> {
+    let (now, mut all) = (now(), BTreeMap::<Due, Vec<_>>::new());
+    let incidents = lists.all_typed::<Incident>(Kind::Incident).await?;
+    let troubled: BTreeSet<&OrderName> =
+        incidents.iter().filter(|one| !one.resolved).map(|one| &one.workload).collect();
+    let selector = format!("status.provider={own},status.state!=closed");
+    for order in lists.selected(Kind::Order, &selector, |order: &ServiceOrder| order.provider == *own).await? {
+        for due in Due::of(&order, now).into_iter().chain(troubled.contains(&order.name).then_some(Due::Incident)) {
+            all.entry(due).or_default().push(Arc::clone(&order));
+        }
+    }
+    Ok(all)
+}

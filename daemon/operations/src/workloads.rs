@@ -1,0 +1,23 @@
+//! Workloads and the clusters that run them: applying, moving, draining, and what a user needs to know before.
+
+pub mod apply;
+pub mod cluster;
+pub mod data;
+pub mod database;
+pub mod drain;
+pub mod drill;
+pub mod logs;
+pub mod moves;
+pub mod outage;
+pub mod placing;
+pub mod plan;
+pub mod prepare;
+pub mod progress;
+pub mod query;
+pub mod secret;
+pub mod silence;
+pub mod standby;
+pub mod ticket;
+pub mod unconfirmed;
+pub mod volumes;
+pub mod why;

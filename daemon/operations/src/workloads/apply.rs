@@ -1,0 +1,652 @@
+//! Documents that describe resources. All of them are read before the first change is submitted.
+
+mod sources;
+mod versions;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use serde::Deserialize;
+use serde_json::Value;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client};
+use verbund_identity::Precondition;
+use verbund_model::catalogue::OrderName;
+use verbund_model::resource::{Action, Address, Cluster, UserRole, Workload};
+use verbund_model::view::{API_VERSION, Kind, Resource};
+use verbund_model::{Accepted, Command, Document, Hash, NodeId, OrgName, SiteName, UserId};
+use verbund_texts::t;
+
+pub use self::sources::{FileDocument, in_files};
+use self::versions::outdated;
+use crate::documents::document::{Described, Origin, RequestedChange, named, read};
+use crate::documents::{document, yaml};
+use crate::services::catalogue;
+use crate::services::order::Found;
+use crate::services::order::customer::OrderSpec;
+use crate::services::order::key::OrderKeys;
+use crate::workloads::prepare::ready;
+use crate::workloads::{database, volumes};
+
+/// Maximum size of a file in bytes. A mistake in one document fails all of them, so larger files would not be practical.
+const MAX_FILE: u64 = 16 << 20;
+
+/// A document as people write it. Fields that a daemon fills in are accepted and ignored, so that the output of `get`
+/// can be edited and applied.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct ResourceDocument {
+    #[serde(rename = "apiVersion")]
+    _api_version: String,
+    #[serde(deserialize_with = "kind")]
+    kind: Kind,
+    metadata: Metadata,
+    spec: Value,
+    #[serde(default, rename = "status")]
+    _status: Value,
+}
+
+/// Parses a kind by its name. The error text is ours: it is in the user's language, and suggests the kind that was meant.
+fn kind<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Kind, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    let found = Kind::ALL.iter().find(|kind| kind.as_str() == text);
+    found.copied().ok_or_else(|| serde::de::Error::custom(crate::documents::values::unknown_kind(&text, Kind::as_str)))
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct Metadata {
+    name: String,
+    #[serde(default)]
+    resource_version: Option<u64>,
+    #[serde(default, rename = "created")]
+    _created: Option<String>,
+    #[serde(default, rename = "changed")]
+    _changed: Option<String>,
+}
+
+/// A document that was read, ready to be submitted.
+pub struct Prepared {
+    kind: Kind,
+    name: String,
+    requested: RequestedChange,
+    precondition: Option<Precondition>,
+    /// The hash of the plan that the user has seen, for a workload. The log refuses another plan.
+    expect: Option<Hash>,
+}
+
+/// The changes of one document that are still to be sent, and the result of the earlier ones.
+struct Sequence {
+    about: String,
+    /// In reverse order: the next one is last.
+    commands: Vec<Command>,
+    precondition: Option<Precondition>,
+    result: Option<Result<Accepted, Failure>>,
+}
+
+/// The changes that documents ask for. All documents are read before the first change is sent, so nothing changes if
+/// one of them has a mistake.
+pub struct RequestedChanges {
+    prepared: Vec<Prepared>,
+    stated: Vec<document::fixed::Stated>,
+}
+
+/// How Secrets among manifests are treated.
+#[derive(Clone, Copy, Default)]
+pub struct SecretsAmong {
+    /// They stay in the manifests, unencrypted.
+    pub plain_secrets: bool,
+    /// Values that charts generate are generated again instead of kept.
+    pub renew_secrets: bool,
+}
+
+/// Options for submitting the changes.
+#[derive(Default)]
+pub struct How<'a> {
+    /// The id of the plan that the user has seen, for a single workload.
+    pub plan: Option<Hash>,
+    pub secrets: SecretsAmong,
+    /// The reason for not waiting for a maintenance window.
+    pub emergency: Option<&'a str>,
+}
+
+/// The result of a document.
+pub struct Applied {
+    pub kind: Kind,
+    pub name: String,
+    existed: bool,
+    pub result: Result<Accepted, Failure>,
+}
+
+impl Applied {
+    /// Returns what happened to the resource, as a word for programs and as a translated text.
+    pub fn word(&self) -> (&'static str, String) {
+        match &self.result {
+            Ok(Accepted::Unchanged { .. }) => ("unchanged", t!("apply-unchanged")),
+            Ok(Accepted::Waiting { .. }) => ("waiting", t!("apply-waiting")),
+            Ok(_) if self.existed => ("updated", t!("apply-updated")),
+            Ok(_) => ("created", t!("apply-created")),
+            Err(_) => ("failed", t!("apply-failed")),
+        }
+    }
+}
+
+impl RequestedChanges {
+    /// Reads the documents. Fails if any has a mistake, and names every such document.
+    pub fn read(
+        documents: Vec<FileDocument>,
+        origin: Origin<'_>,
+        tell: &mut (dyn FnMut(&str) + Send),
+    ) -> Result<Self, Failure> {
+        let stated = document::fixed::stated(documents.iter().map(|one| &one.value));
+        Ok(Self { prepared: prepare(documents, origin, tell)?, stated })
+    }
+
+    pub fn workloads(&self) -> impl Iterator<Item = &Described> {
+        self.prepared
+            .iter()
+            .filter_map(|one| if let RequestedChange::Workload(of) = &one.requested { Some(&**of) } else { None })
+    }
+
+    /// Fails if a document has another value for a field that documents cannot change.
+    pub async fn check(&self, client: &Client) -> Result<(), Failure> {
+        document::fixed::check(client, &self.stated).await
+    }
+
+    /// Submits all changes. The user has already agreed to the workloads that may start without the content of their volumes.
+    pub async fn carry_out(
+        mut self,
+        client: &Client,
+        how: &How<'_>,
+        tell: &mut (dyn FnMut(&str) + Send),
+    ) -> Result<Vec<Applied>, Failure> {
+        let present = existing(client, &self.prepared).await?;
+        let (mut sealed, mut sequences) = (Vec::new(), Vec::with_capacity(self.prepared.len()));
+        for (one, present) in self.prepared.iter_mut().zip(&present) {
+            // A stale answer may not contain the current version.
+            let now = present.as_ref().filter(|_| client.reads_newest());
+            // Checked first, so that nothing is sealed for a document that the log refuses.
+            if let Some(refused) = outdated(client, one, now).await {
+                sequences.push(Sequence { result: Some(Err(refused)), ..Sequence::of(one, Vec::new()) });
+                continue;
+            }
+            sealed.extend(settle(client, one, how, tell).await?);
+            sequences.push(sequence(client, one, now, how.emergency).await?);
+        }
+        let results = send(client, sequences, tell).await?;
+        // Sites at which a workload may run only since this change could not be recipients before.
+        let as_it_is = SecretsAmong { renew_secrets: false, ..how.secrets };
+        for described in &sealed {
+            ready(client, described, &as_it_is).await?.seal_further(client, tell).await?;
+        }
+        for described in self.workloads().filter(|described| described.workload.spec.data.is_some()) {
+            database::lacks_operator(client, &described.workload.name).await.iter().for_each(|text| tell(text));
+        }
+        let all = self.prepared.into_iter().zip(present).zip(results);
+        let applied = |((one, present), result): ((Prepared, Option<Resource>), _)| Applied {
+            kind: one.kind,
+            name: one.name,
+            existed: present.is_some(),
+            result,
+        };
+        Ok(all.map(applied).collect())
+    }
+}
+
+/// Returns the directory to which paths within a file are relative.
+pub fn directory(file: &Path) -> &Path {
+    file.parent().filter(|_| file != Path::new("-")).unwrap_or_else(|| Path::new("."))
+}
+
+/// Seals the Secrets of a workload's manifests, and compares the workload's plan with the one that the user has seen.
+/// Returns the workload as it was described, if it existed before and has such Secrets.
+async fn settle(
+    client: &Client,
+    one: &mut Prepared,
+    how: &How<'_>,
+    tell: &mut (dyn FnMut(&str) + Send),
+) -> Result<Option<Described>, Failure> {
+    let about = one.about();
+    let RequestedChange::Workload(described) = &mut one.requested else { return Ok(None) };
+    let ready = ready(client, described, &how.secrets).await?;
+    if let Some(seen) = how.plan {
+        one.expect = ready.expected(client, seen).await?;
+    }
+    if let Some(text) = ready.fate(how.secrets.plain_secrets) {
+        tell(&text);
+    }
+    let (expect, precondition) = (one.expect, one.precondition);
+    let first = |bare: Workload| Change { about, command: apply_workload(&bare, expect, how.emergency), precondition };
+    if ready.seal(client, first, tell).await? {
+        (one.expect, one.precondition) = (None, None);
+    }
+    let sealed = ready.has_sealed().then(|| (**described).clone());
+    described.workload = ready.workload;
+    Ok(sealed)
+}
+
+impl Prepared {
+    fn about(&self) -> String {
+        format!("{}/{}", self.kind.plural(), self.name)
+    }
+}
+
+impl Sequence {
+    fn of(one: &Prepared, mut commands: Vec<Command>) -> Self {
+        commands.reverse();
+        Self { about: one.about(), commands, precondition: one.precondition, result: None }
+    }
+
+    /// Records the answer to the last change that was sent. After a failure, the remaining changes are dropped.
+    fn take(&mut self, answer: Result<Accepted, Failure>, tell: &mut (dyn FnMut(&str) + Send)) {
+        let changed = matches!(self.result, Some(Ok(Accepted::Changed { .. })));
+        match &answer {
+            Ok(Accepted::Changed { version } | Accepted::Unchanged { version }) => {
+                self.precondition = self.precondition.map(|_| Precondition::Version(*version));
+            }
+            Ok(_) => {}
+            Err(_) => {
+                self.commands.clear();
+                if changed {
+                    tell(&t!("apply-partly", name = self.about.as_str()));
+                }
+            }
+        }
+        if !(changed && matches!(answer, Ok(Accepted::Unchanged { .. }))) {
+            self.result = Some(answer);
+        }
+    }
+}
+
+/// Returns the changes that a document asks for, without those that its resource already has. `now` is the resource, if
+/// it is known.
+async fn sequence(
+    client: &Client,
+    one: &Prepared,
+    now: Option<&Resource>,
+    emergency: Option<&str>,
+) -> Result<Sequence, Failure> {
+    let mut commands = match &one.requested {
+        RequestedChange::Commands(commands) => commands.clone(),
+        RequestedChange::Workload(described) => vec![apply_workload(&described.workload, one.expect, emergency)],
+        RequestedChange::Cluster { site, spec } => {
+            vec![super::cluster::described(client, &one.name, site.as_ref(), spec).await?]
+        }
+        RequestedChange::Order(name, spec) => return Ok(ordering(client, one, name, spec).await),
+    };
+    if let Some(now) = now {
+        remove_unchanged(&mut commands, &one.requested, now);
+        if commands.is_empty() {
+            let result = Some(Ok(Accepted::Unchanged { version: now.metadata.resource_version }));
+            return Ok(Sequence { result, ..Sequence::of(one, commands) });
+        }
+    }
+    // Of a document's changes, the log checks only windows and freezes. They go first, so that a refusal leaves nothing
+    // half stored.
+    commands.sort_by_key(|command| !matches!(command, Command::SetSiteMaintenance { .. }));
+    Ok(Sequence::of(one, commands))
+}
+
+/// Returns the step that places or changes an order, or the reason why there is none.
+async fn ordering(client: &Client, one: &Prepared, name: &OrderName, spec: &OrderSpec) -> Sequence {
+    let done = |result| Sequence { result: Some(result), ..Sequence::of(one, Vec::new()) };
+    let sequence = async {
+        let keys = OrderKeys::open(client).await?;
+        let now = client.get(Kind::Order, name.as_str()).await?.map(|read| Found::of(&read.value)).transpose()?;
+        Ok(match spec.step(client, &keys, name, now.as_ref()).await? {
+            Some(step) => Sequence { precondition: step.precondition, ..Sequence::of(one, vec![step.command]) },
+            None => done(Ok(Accepted::Unchanged { version: now.map_or(0, |found| found.version) })),
+        })
+    };
+    sequence.await.unwrap_or_else(|failure| done(Err(failure)))
+}
+
+/// Removes the commands that would change nothing. One-time requests such as exceptions are always sent, because the
+/// log knows what became of them.
+fn remove_unchanged(commands: &mut Vec<Command>, requested: &RequestedChange, now: &Resource) {
+    match requested {
+        RequestedChange::Workload(described) => {
+            if verbund_client::from_resource::<Workload>(now).is_ok_and(|now| now == described.workload) {
+                commands.clear();
+            }
+        }
+        RequestedChange::Cluster { spec, .. } => {
+            if verbund_client::from_resource::<Cluster>(now).is_ok_and(|now| now.spec == **spec) {
+                commands.clear();
+            }
+        }
+        RequestedChange::Order(..) => {}
+        RequestedChange::Commands(_) if matches!(now.kind, Kind::Exception | Kind::Change) => {}
+        RequestedChange::Commands(_) => {
+            // The changes that the resource's own document asks for.
+            let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
+            let shown = serde_json::to_value(now).ok().and_then(|shown| prepare_one(shown, origin).ok());
+            if let Some(RequestedChange::Commands(there)) = shown.map(|shown| shown.requested) {
+                commands.retain(|command| !there.contains(command));
+            }
+        }
+    }
+}
+
+pub(crate) fn apply_workload(workload: &Workload, expect: Option<Hash>, emergency: Option<&str>) -> Command {
+    let Workload { name, organisation, customer, spec, .. } = workload.clone();
+    let emergency = emergency.map(str::to_owned);
+    Command::ApplyWorkload { name, organisation, customer, spec, expect, emergency }
+}
+
+/// Sends the changes. Those of one document are sent one after the other. Each is refused if the resource has changed in between.
+/// Returns one result for each document: the first failure, otherwise the last outcome that changed something.
+async fn send(
+    client: &Client,
+    mut sequences: Vec<Sequence>,
+    tell: &mut (dyn FnMut(&str) + Send),
+) -> Result<Vec<Result<Accepted, Failure>>, Failure> {
+    loop {
+        let (mut sent, mut changes) = (Vec::new(), Vec::new());
+        for one in &mut sequences {
+            let Some(command) = one.commands.pop() else { continue };
+            changes.push(Change { about: one.about.clone(), command, precondition: one.precondition });
+            sent.push(one);
+        }
+        if changes.is_empty() {
+            break;
+        }
+        for (one, answer) in sent.into_iter().zip(client.write_all(changes).await?) {
+            one.take(answer, tell);
+        }
+    }
+    Ok(sequences.into_iter().map(|one| one.result.unwrap_or_else(|| Err(Failure::internal("")))).collect())
+}
+
+/// Reads the documents of a file with [`yaml::documents`].
+pub fn documents(path: &Path) -> Result<Vec<Value>, Failure> {
+    let name = path.display().to_string();
+    let text = verbund_client::read_argument(path, MAX_FILE)?;
+    parse(&name, &text)
+}
+
+/// Parses the documents in a text. Errors call it `name`.
+pub fn parse(name: &str, text: &str) -> Result<Vec<Value>, Failure> {
+    yaml::documents(text).map_err(|reason| Failure::new(t!("file-form", path = name, reason = reason)))
+}
+
+fn prepare(
+    documents: Vec<FileDocument>,
+    origin: Origin<'_>,
+    tell: &mut (dyn FnMut(&str) + Send),
+) -> Result<Vec<Prepared>, Failure> {
+    if documents.is_empty() {
+        return Err(Failure::usage(t!("apply-nothing")));
+    }
+    let mut prepared: Vec<Prepared> = Vec::with_capacity(documents.len());
+    let (mut wrong, mut needs_example) = (Vec::new(), false);
+    let several = documents.iter().any(|one| !one.is_beside(&documents[0]));
+    for (number, document) in (1_usize..).zip(documents) {
+        let name = document.shown(several);
+        match prepare_one(document.value.clone(), document.origin(origin)) {
+            Ok(one) if prepared.iter().any(|p| p.kind == one.kind && p.name == one.name) => {
+                wrong.push(t!("apply-twice", number = number, name = name));
+            }
+            Ok(mut one) => {
+                for (field, found, unit) in document::units::doubtful(&one.requested) {
+                    tell(&t!("document-unit", name = name.as_str(), field = field, found = found, unit = unit));
+                }
+                if let RequestedChange::Commands(commands) = &one.requested
+                    && let [Command::ApplyCatalogueEntry { name, schema_version, document, .. }] = &commands[..]
+                {
+                    catalogue::stays_draft(name, *schema_version, document).iter().for_each(|text| tell(text));
+                }
+                if let RequestedChange::Workload(described) = &mut one.requested
+                    && let Some(text) = volumes::leave_to_a_person(&mut described.workload)
+                {
+                    tell(&text);
+                }
+                if let RequestedChange::Workload(described) = &one.requested {
+                    database::Advice::of(&described.workload).iter().for_each(|advice| tell(&advice.text(&one.name)));
+                }
+                prepared.push(one);
+            }
+            Err(reason) => {
+                // An author who starts with Kubernetes manifests has not seen a whole document yet.
+                needs_example |=
+                    document.value["kind"] == Kind::Workload.as_str() || document.value["apiVersion"] != API_VERSION;
+                wrong.push(t!("apply-wrong", number = number, name = name, reason = reason));
+            }
+        }
+    }
+    if wrong.is_empty() {
+        return Ok(prepared);
+    }
+    let failure = Failure::new(wrong.join("\n  ")).remedy(t!("apply-wrong-remedy"));
+    Err(if needs_example { failure.and_remedy(&t!("apply-example")) } else { failure })
+}
+
+/// Reads one document. Fails with a translated description of the mistake.
+pub fn prepare_one(document: Value, origin: Origin<'_>) -> Result<Prepared, String> {
+    let document = read_document(document)?;
+    let name = document.metadata.name;
+    let requested = match document::requested(document.kind, &name, &document.spec, origin)? {
+        Some(requested) => requested,
+        None => RequestedChange::Commands(vec![command(document.kind, &name, document.spec, origin.organisation)?]),
+    };
+    let precondition = document.metadata.resource_version.map(Precondition::Version);
+    Ok(Prepared { kind: document.kind, name, requested, precondition, expect: None })
+}
+
+/// Returns the workloads among the documents, and the number of other documents.
+pub fn workloads(
+    documents: Vec<FileDocument>,
+    origin: Origin<'_>,
+    tell: &mut (dyn FnMut(&str) + Send),
+) -> Result<(Vec<Described>, usize), Failure> {
+    let prepared = prepare(documents, origin, tell)?;
+    let all = prepared.len();
+    let of =
+        |one: Prepared| if let RequestedChange::Workload(workload) = one.requested { Some(*workload) } else { None };
+    let workloads: Vec<Described> = prepared.into_iter().filter_map(of).collect();
+    let others = all - workloads.len();
+    Ok((workloads, others))
+}
+
+/// Parses the outer form of a document.
+fn read_document(document: Value) -> Result<ResourceDocument, String> {
+    // Checked first: if this is the wrong file, its other mistakes do not matter.
+    if let Some(version) = document["apiVersion"].as_str().filter(|version| *version != API_VERSION) {
+        let is_workload = |kind: &str| kind.eq_ignore_ascii_case(Kind::Workload.as_str());
+        let is_object = version.split('/').next() != API_VERSION.split('/').next()
+            && document["kind"].as_str().is_some_and(|kind| !is_workload(kind));
+        return Err(if is_object {
+            t!("apply-kubernetes", kind = document["kind"].as_str().unwrap_or_default())
+        } else {
+            t!("apply-version", got = version, wanted = API_VERSION)
+        });
+    }
+    serde_path_to_error::deserialize(document).map_err(|error| document::wrong("", &error))
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct CatalogueSpec {
+    organisation: Option<OrgName>,
+    schema_version: u32,
+    document: Document,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct PolicySpec {
+    document: Document,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct BindingSpec {
+    organisation: OrgName,
+    user: UserId,
+    role: UserRole,
+    #[serde(default)]
+    sites: Vec<SiteName>,
+}
+
+/// The addresses are all that a document can change of a node.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct NodeSpec {
+    addresses: Vec<Address>,
+}
+
+/// Returns the command that makes a resource match its document.
+fn command(kind: Kind, name: &str, spec: Value, organisation: Option<&OrgName>) -> Result<Command, String> {
+    match kind {
+        Kind::CatalogueEntry => {
+            let spec: CatalogueSpec = read(spec)?;
+            let organisation = spec.organisation.or_else(|| organisation.cloned());
+            let organisation = organisation.ok_or_else(|| t!("apply-no-organisation"))?;
+            let (schema_version, document) = (spec.schema_version, spec.document);
+            catalogue::check_document(schema_version, &document)?;
+            Ok(Command::ApplyCatalogueEntry { name: named(name)?, organisation, schema_version, document })
+        }
+        Kind::Policy => {
+            let PolicySpec { document } = read(spec)?;
+            Ok(Command::Propose { action: Action::SetPolicy { name: named(name)?, document } })
+        }
+        Kind::RoleBinding => {
+            let BindingSpec { organisation, user, role, sites } = read(spec)?;
+            Ok(Command::BindRole { organisation, user, role, sites: sites.into_iter().collect() })
+        }
+        Kind::Node => {
+            let NodeSpec { addresses } = read(spec)?;
+            Ok(Command::UpdateNode { node: named::<NodeId>(name)?, addresses })
+        }
+        Kind::User => Err(t!("apply-use", command = "verbund create user")),
+        Kind::Key => Err(t!("apply-use", command = "verbund create key")),
+        Kind::Invitation => Err(t!("apply-use", command = "verbund invite")),
+        _ => Err(t!("apply-never", kind = kind.as_str())),
+    }
+}
+
+/// Returns the resources as they are before the changes.
+async fn existing(client: &Client, prepared: &[Prepared]) -> Result<Vec<Option<Resource>>, Failure> {
+    let mut existed = Vec::with_capacity(prepared.len());
+    if prepared.len() <= 8 {
+        for one in prepared {
+            existed.push(client.get(one.kind, &one.name).await?.map(|read| read.value));
+        }
+        return Ok(existed);
+    }
+    let mut all = BTreeMap::new();
+    for kind in prepared.iter().map(|p| p.kind).collect::<BTreeSet<_>>() {
+        all.extend(client.list(kind).await?.value.into_iter().map(|r| ((kind, r.metadata.name.clone()), r)));
+    }
+    Ok(prepared.iter().map(|one| all.remove(&(one.kind, one.name.clone()))).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn read(text: &str) -> Result<Vec<Prepared>, Failure> {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("f.yaml");
+        std::fs::write(&path, text).unwrap();
+        prepare(
+            in_files(&[path], false)?,
+            Origin { directory: directory.path(), organisation: None, clusters: &[] },
+            &mut |_| {},
+        )
+    }
+
+    fn command(one: &Prepared) -> &Command {
+        let RequestedChange::Commands(commands) = &one.requested else { panic!() };
+        &commands[0]
+    }
+
+    const ENTRY: &str = "apiVersion: verbund.de/v1
+kind: CatalogueEntry
+metadata: {name: geodaten, resourceVersion: 7}
+spec:
+  organisation: dataport
+  schemaVersion: 1
+  document: {title: Geodaten}
+";
+
+    #[test]
+    fn reads_multiple_documents_and_json_lists() {
+        let policy = "kind: Policy\napiVersion: verbund.de/v1\nmetadata: {name: p}\nspec: {document: {a: 1}}\n";
+        let all = read(&format!("---\n{ENTRY}---\n{policy}")).unwrap();
+        assert_eq!(all.len(), 2);
+        assert_eq!(all[0].precondition, Some(Precondition::Version(7)));
+        assert!(matches!(command(&all[1]), Command::Propose { action: Action::SetPolicy { .. } }));
+        let json = r#"{"kind":"List","items":[{"apiVersion":"verbund.de/v1","kind":"Site","metadata":{"name":"nord"},"spec":{"land":"DE-NI"}}]}"#;
+        assert!(matches!(command(&read(json).unwrap()[0]), Command::UpdateSite { .. }));
+    }
+
+    #[test]
+    fn error_names_every_invalid_document() {
+        let bad = ENTRY.replace("geodaten", "Geo!").replace("dataport", "x");
+        let foreign = ENTRY.replace("verbund.de/v1", "v1");
+        let Err(error) = read(&format!("{ENTRY}---\n{bad}---\n{foreign}---\n{ENTRY}")) else { panic!() };
+        let text = error.to_string();
+        for part in ["2 (Geo!)", "3 (geodaten)", "4 (geodaten)"] {
+            assert!(text.contains(part), "{part}: {text}");
+        }
+        for bad in [
+            "",
+            "a: [",
+            "- 1",
+            &ENTRY.replace("schemaVersion", "schemaversion"),
+            &ENTRY.replace("spec:", "x: 1\nspec:"),
+        ] {
+            assert!(read(bad).is_err(), "{bad}");
+        }
+        assert!(read("a: 1\na: 2").is_err());
+    }
+
+    #[test]
+    fn unquoted_codes_stay_text_in_catalogue_entries() {
+        let all = "{plz: 01067, ags: 05315000, preis: 12.50, telefon: +4943112345}";
+        let found = read(&ENTRY.replace("{title: Geodaten}", all)).unwrap();
+        let Command::ApplyCatalogueEntry { document, .. } = command(&found[0]) else { panic!() };
+        let wanted = json!({ "plz": "01067", "ags": "05315000", "preis": 12.5, "telefon": "+4943112345" });
+        assert_eq!(document.to_value(), wanted);
+        for wrong in ["organisation: no", "organisation: 1234"] {
+            let Err(error) = read(&ENTRY.replace("organisation: dataport", wrong)) else { panic!() };
+            assert!(error.to_string().contains("spec.organisation") && error.to_string().contains("quotes"), "{error}");
+        }
+    }
+
+    #[test]
+    fn only_missing_changes_are_sent() {
+        let at = "2026-11-22T16:04:31.000Z";
+        let facts = json!({ "coordinates": { "latitude": 54_323_300, "longitude": 10_122_800 }, "country": "DE", "operator": "public",
+            "fallback": true });
+        let there = json!({ "apiVersion": API_VERSION, "kind": "Site",
+            "metadata": { "name": "nord", "resourceVersion": 7, "created": at, "changed": at },
+            "spec": { "organisation": "dataport", "land": "DE-SH", "facts": facts, "maintenance": { "windows": [], "freezes": [] } },
+            "status": null });
+        let now: Resource = serde_json::from_value(there.clone()).unwrap();
+        let sent = |field: &str, value: Value| {
+            let mut document = there.clone();
+            *document.pointer_mut(field).unwrap() = value;
+            let origin = Origin { directory: Path::new("."), organisation: None, clusters: &[] };
+            let one = prepare_one(document, origin).unwrap_or_else(|error| panic!("{error}"));
+            let RequestedChange::Commands(mut commands) = one.requested.clone() else { panic!() };
+            remove_unchanged(&mut commands, &one.requested, &now);
+            commands
+        };
+        assert!(sent("/spec/land", json!("DE-SH")).is_empty());
+        assert!(matches!(&sent("/spec/land", json!("DE-HH"))[..], [Command::UpdateSite { .. }]));
+        assert!(matches!(&sent("/spec/facts/fallback", json!(false))[..], [Command::SetSiteFacts { .. }]));
+    }
+
+    #[test]
+    fn output_of_get_can_be_applied() {
+        let text = format!("{ENTRY}status: null\n").replace(
+            "resourceVersion: 7",
+            "resourceVersion: 7, created: 2026-11-22T16:04:31.000Z, changed: 2026-11-22T16:04:31.000Z",
+        );
+        assert_eq!(read(&text).unwrap().len(), 1);
+    }
+}

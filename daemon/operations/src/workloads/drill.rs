@@ -1,0 +1,219 @@
+//! The report of a drill: what the plan predicted, what was observed, and how long it took.
+
+use serde::Serialize;
+use verbund_client::exit::Exit;
+use verbund_machine::DryRun;
+use verbund_model::resource::{CopyPhase, CopyRole, Millis, Mode, PlacedCopy, Placement, Waiting, Workload};
+use verbund_model::{ClusterName, WorkloadName};
+use verbund_texts::{t, utc};
+
+use crate::workloads::moves::Known;
+use crate::workloads::outage::Outage;
+use crate::workloads::progress::{Goal, settled};
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    pub workload: WorkloadName,
+    from: Vec<ClusterName>,
+    predicted: Predicted,
+    /// When the drill was logged.
+    pub began: String,
+    /// Milliseconds until the old copy had stopped; `None` if it did not stop.
+    pub stopped_after: Option<u64>,
+    /// Milliseconds until the copy at the standby served; `None` if it did not.
+    pub ready_after: Option<u64>,
+    /// Whether the workload serves at the standby, and nowhere else.
+    pub finished: bool,
+    /// The required RTO in seconds; 0 for none.
+    pub rto: u32,
+    /// Whether the RTO was met; `None` if none is required, or if the standby did not serve.
+    pub within_rto: Option<bool>,
+    /// The observed states, in order.
+    pub seen: Vec<PlacementSnapshot>,
+    /// What visitors noticed; `None` if that was not measured.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outage: Option<Outage>,
+}
+
+/// The prediction of the plan.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Predicted {
+    index: u64,
+    to: Option<ClusterName>,
+    stop_budget: u32,
+    copies: Vec<PlacedCopy>,
+    waiting: Option<Waiting>,
+}
+
+/// An observed state of the placement.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct PlacementSnapshot {
+    /// Milliseconds since the drill was logged.
+    pub after: u64,
+    pub copies: Vec<PlacedCopy>,
+    pub waiting: Option<Waiting>,
+}
+
+fn active(placement: Option<&Placement>) -> Vec<ClusterName> {
+    let copies = placement.map_or(&[][..], |placement| &placement.copies);
+    copies.iter().filter(|copy| copy.role == CopyRole::Active).map(|copy| copy.cluster.clone()).collect()
+}
+
+impl Report {
+    /// Creates the report of a drill that was logged at `began`, before anything is observed.
+    pub fn new((workload, before): &Known, dry: &DryRun, began: Millis) -> Self {
+        let (after, from) = (dry.plan.placement.clone(), active(before.as_ref()));
+        let to = after.target.clone();
+        let to = to.or_else(|| active(Some(&after)).into_iter().find(|cluster| !from.contains(cluster)));
+        let (stop_budget, copies, waiting) = (workload.spec.stop_budget, after.copies, after.waiting);
+        Self {
+            workload: workload.name.clone(),
+            from,
+            predicted: Predicted { index: dry.index, to, stop_budget, copies, waiting },
+            began: utc(began),
+            stopped_after: None,
+            ready_after: None,
+            finished: false,
+            rto: workload.spec.rto,
+            within_rto: None,
+            seen: Vec::new(),
+            outage: None,
+        }
+    }
+
+    /// Returns a file name that no other drill has.
+    pub fn file_name(&self) -> String {
+        let stamp: String = self.began.chars().filter(char::is_ascii_alphanumeric).collect();
+        format!("drill-{}-{stamp}.json", self.workload)
+    }
+
+    /// Records what visitors noticed. They decide whether the RTO was met.
+    pub fn add(&mut self, outage: Outage) {
+        let is_short = outage.over && outage.longest <= u64::from(self.rto) * 1_000;
+        self.within_rto = self.within_rto.map(|_| is_short);
+        self.outage = Some(outage);
+    }
+
+    /// Records a state. Returns true while there is more to wait for.
+    pub fn note(&mut self, placement: &Placement, after: u64) -> bool {
+        let is_new =
+            self.seen.last().is_none_or(|last| last.copies != placement.copies || last.waiting != placement.waiting);
+        if is_new {
+            let (copies, waiting) = (placement.copies.clone(), placement.waiting.clone());
+            self.seen.push(PlacementSnapshot { after, copies, waiting });
+        }
+        let moved = |copy: &&PlacedCopy| copy.role == CopyRole::Active && !self.from.contains(&copy.cluster);
+        let left = !placement.copies.iter().any(|copy| {
+            copy.role == CopyRole::Stopping
+                || copy.role == CopyRole::Active && self.from.len() == 1 && self.from.contains(&copy.cluster)
+        });
+        let ready = placement.copies.iter().filter(moved).any(|copy| copy.phase == CopyPhase::Ready);
+        if left && self.stopped_after.is_none() {
+            self.stopped_after = Some(after);
+        }
+        if ready && self.ready_after.is_none() {
+            self.ready_after = Some(after);
+            self.within_rto = (self.rto > 0).then(|| after <= u64::from(self.rto) * 1_000);
+        }
+        match settled(placement, Goal::Moved) {
+            Some(Exit::Ok) if left && ready => {
+                self.finished = true;
+                false
+            }
+            Some(Exit::NotPlaceable | Exit::Waiting) => false,
+            _ => true,
+        }
+    }
+}
+
+/// Describes how long the drill may take.
+pub fn predicted(workload: &Workload) -> String {
+    let stop = verbund_texts::age(workload.spec.stop_budget.into());
+    let order = match workload.spec.mode {
+        Mode::Exclusive { .. } => t!("drill-stops-first", stop = stop),
+        Mode::Parallel { .. } => t!("drill-starts-first", stop = stop),
+    };
+    t!("drill-predicted", order = order, rto = workload.spec.rto)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn placed(copies: &[(&str, &str, &str)], waiting: Value) -> Placement {
+        let copies: Vec<Value> = copies
+            .iter()
+            .map(|(cluster, role, phase)| {
+                json!({ "cluster": cluster, "role": role, "epoch": 2, "generation": 1, "since": 1, "phase": phase })
+            })
+            .collect();
+        serde_json::from_value(json!({
+            "workload": "kfz", "epoch": 2, "copies": copies, "waiting": waiting, "target": null, "cause": "drill",
+            "home": null, "change": "chg-1",
+        }))
+        .unwrap()
+    }
+
+    fn report(rto: u32) -> Report {
+        Report {
+            workload: "kfz".parse().unwrap(),
+            from: vec!["nord".parse().unwrap()],
+            predicted: Predicted { index: 1, to: None, stop_budget: 1, copies: vec![], waiting: None },
+            began: utc(0),
+            stopped_after: None,
+            ready_after: None,
+            finished: false,
+            rto,
+            within_rto: None,
+            seen: vec![],
+            outage: None,
+        }
+    }
+
+    #[test]
+    fn measures_until_the_standby_serves() {
+        let mut report = report(2);
+        let fence = json!({ "fence": { "cluster": "nord" } });
+        assert!(report.note(&placed(&[("nord", "stopping", "ready"), ("sued", "standby", "ready")], fence), 10));
+        assert!(report.note(&placed(&[("sued", "active", "pending")], Value::Null), 700));
+        assert!(report.note(&placed(&[("sued", "active", "pending")], Value::Null), 800));
+        assert!(!report.note(&placed(&[("sued", "active", "ready")], Value::Null), 1_500));
+        assert_eq!((report.stopped_after, report.ready_after), (Some(700), Some(1_500)));
+        assert_eq!((report.within_rto, report.finished, report.seen.len()), (Some(true), true, 3));
+    }
+
+    #[test]
+    fn late_or_unmoved_workload_does_not_pass() {
+        let mut late = report(1);
+        assert!(!late.note(&placed(&[("sued", "active", "ready")], Value::Null), 1_001));
+        assert_eq!(late.within_rto, Some(false));
+        let mut stays = report(0);
+        assert!(stays.note(&placed(&[("nord", "active", "ready")], Value::Null), 5));
+        assert_eq!((stays.stopped_after, stays.ready_after, stays.finished), (None, None, false));
+    }
+
+    #[test]
+    fn visitors_decide_whether_the_rto_was_met() {
+        let outage = |longest, over| {
+            let url = "https://kfz.example/".to_owned();
+            Outage { url, longest, over, requests: 9, failed: 1, reason: None }
+        };
+        for (longest, over, within) in [(2_000, true, true), (2_001, true, false), (100, false, false)] {
+            let mut report = report(2);
+            report.note(&placed(&[("sued", "active", "ready")], Value::Null), 1_500);
+            report.add(outage(longest, over));
+            assert_eq!(report.within_rto, Some(within), "{longest} {over}");
+        }
+    }
+
+    #[test]
+    fn file_name_has_workload_and_time() {
+        let report = Report { began: utc(1_790_000_000_000), ..report(0) };
+        assert_eq!(report.file_name(), "drill-kfz-20260921T141320000Z.json");
+    }
+}

@@ -1,0 +1,118 @@
+//! Describes placements: the role and the state of each copy.
+
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource};
+use verbund_model::WorkloadName;
+use verbund_model::local::Weekday;
+use verbund_model::resource::{
+    CopyPhase, CopyRole, Freeze, Maintenance, PlacedCopy, Placement, Waiting, Window, Workload,
+};
+use verbund_model::view::Kind;
+use verbund_texts::t;
+
+use crate::workloads::silence;
+use crate::workloads::silence::Silences;
+
+/// Returns the placement of a workload, or `None` if it has never run.
+pub async fn placement(client: &Client, name: &WorkloadName) -> Result<Option<Placement>, Failure> {
+    client.get(Kind::Placement, name.as_str()).await?.map(|read| from_resource(&read.value)).transpose()
+}
+
+/// Returns a workload. Fails if it does not exist.
+pub async fn workload(client: &Client, name: &WorkloadName) -> Result<Workload, Failure> {
+    match client.get(Kind::Workload, name.as_str()).await? {
+        Some(read) => from_resource(&read.value),
+        None => Err(crate::resource::none(Kind::Workload, name.as_str())),
+    }
+}
+
+/// Describes the role of a copy.
+#[must_use]
+pub fn role(role: CopyRole) -> String {
+    match role {
+        CopyRole::Active => t!("copy-active"),
+        CopyRole::Standby => t!("copy-standby"),
+        CopyRole::Stopping => t!("copy-stopping"),
+    }
+}
+
+/// Describes the phase of a copy.
+#[must_use]
+pub fn phase(phase: &CopyPhase) -> String {
+    match phase {
+        CopyPhase::Pending => t!("phase-pending"),
+        CopyPhase::Starting { reason } => t!("phase-starting", reason = reason.as_str()),
+        CopyPhase::Ready => t!("phase-ready"),
+        CopyPhase::Failed { reason } => t!("phase-failed", reason = reason.as_str()),
+    }
+}
+
+/// Describes the state of a copy. One that is being stopped counts as running until somebody confirms that it has
+/// stopped, whatever its agent reported before. The state of any other copy on a cluster that does not answer is
+/// unknown.
+#[must_use]
+pub fn state(copy: &PlacedCopy, silences: &Silences) -> String {
+    match (copy.role, silences.of_cluster(&copy.cluster)) {
+        (CopyRole::Stopping, _) => t!("copy-unconfirmed"),
+        (_, Some(silence)) => t!("copy-unknown", why = silence::text(silence)),
+        (_, None) if silences.lacks_lease(copy) => t!("copy-no-lease"),
+        (_, None) => phase(&copy.phase),
+    }
+}
+
+/// Describes what a workload waits for.
+#[must_use]
+pub fn waiting(waiting: &Waiting) -> String {
+    match waiting {
+        Waiting::NotPlaceable => t!("waiting-not-placeable"),
+        Waiting::Fence { cluster } => t!("waiting-fence", cluster = cluster.to_string()),
+        Waiting::Person => t!("waiting-person"),
+        Waiting::Turn => t!("waiting-turn"),
+        Waiting::Window => t!("waiting-window"),
+        Waiting::Return { until } => t!("waiting-return", until = verbund_texts::local(*until)),
+    }
+}
+
+/// Describes when something may be moved as planned, with a row for each window and each freeze. Empty if that is always.
+#[must_use]
+pub fn maintenance(maintenance: &Maintenance) -> Vec<String> {
+    let window = |window: &Window| {
+        let day = |day: &Weekday| match day {
+            Weekday::Mon => t!("weekday-mon"),
+            Weekday::Tue => t!("weekday-tue"),
+            Weekday::Wed => t!("weekday-wed"),
+            Weekday::Thu => t!("weekday-thu"),
+            Weekday::Fri => t!("weekday-fri"),
+            Weekday::Sat => t!("weekday-sat"),
+            Weekday::Sun => t!("weekday-sun"),
+        };
+        let days: Vec<String> = window.days.iter().map(day).collect();
+        t!("maintenance-window", days = days.join(", "), from = window.from.to_string(), to = window.to.to_string())
+    };
+    let freeze = |freeze: &Freeze| {
+        let (from, to) = (freeze.from.to_string(), freeze.to.to_string());
+        t!("maintenance-freeze", from = from, to = to, reason = freeze.reason.as_str())
+    };
+    maintenance.windows.iter().map(window).chain(maintenance.freezes.iter().map(freeze)).collect()
+}
+
+/// Describes the copies in one line.
+#[must_use]
+pub fn line(placement: &Placement, silences: &Silences) -> String {
+    told(&placement.copies, placement.waiting.as_ref(), silences)
+}
+
+/// Describes copies, and what the workload waits for, in one line.
+#[must_use]
+pub fn told(copies: &[PlacedCopy], waits: Option<&Waiting>, silences: &Silences) -> String {
+    let copy = |copy: &PlacedCopy| {
+        let (role, cluster) = (role(copy.role), copy.cluster.to_string());
+        match copy.role {
+            CopyRole::Standby => t!("copy-line-standby", role = role, cluster = cluster),
+            _ => t!("copy-line", role = role, cluster = cluster, epoch = copy.epoch, phase = state(copy, silences)),
+        }
+    };
+    let mut parts: Vec<String> = copies.iter().map(copy).collect();
+    parts.extend(waits.map(waiting));
+    if parts.is_empty() { t!("copy-none") } else { parts.join("; ") }
+}

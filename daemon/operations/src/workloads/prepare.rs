@@ -1,0 +1,418 @@
+//! Prepares a workload for planning and applying: its Secrets are sealed, and values that its chart would generate
+//! again are kept.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use sha2::{Digest as _, Sha256};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, from_resource};
+use verbund_config::files;
+use verbund_keys::SecretValues;
+use verbund_machine::DryRun;
+use verbund_machine::limits::MAX_SECRET_BYTES;
+use verbund_machine::planner::Rule;
+use verbund_model::resource::{Data, SealedSecret, Workload};
+use verbund_model::view::Kind;
+use verbund_model::{Hash, SecretName, WorkloadName};
+use verbund_texts::{listed, t};
+
+use crate::documents::document::{Described, volatile};
+use crate::workloads::apply::SecretsAmong;
+use crate::workloads::database::authority;
+use crate::workloads::secret::among::{GivenAuthority, Parted, part};
+use crate::workloads::secret::recipients::Recipients;
+use crate::workloads::secret::{find, recipients};
+use crate::workloads::{database, secret};
+
+/// The sealed secret with the Secrets from the manifests.
+const FIXED: &str = "manifest-secrets";
+/// Prefix of the sealed secrets with generated values from charts. Each of them is sealed once.
+const GENERATED: &str = "generated-";
+/// The log format from which on workloads can have `data` and `names`.
+const DATA_AND_NAMES: u32 = 6;
+
+/// Returns true if sealed manifests of this name are only Secrets, which `apply` has sealed itself.
+pub fn holds_only_secrets(name: &SecretName) -> bool {
+    name.as_str() == FIXED || name.as_str().starts_with(GENERATED)
+}
+
+/// A secret in the state, with its version.
+type Old = Option<(u64, SealedSecret)>;
+
+/// A workload that can be planned and applied.
+pub struct Ready {
+    /// The workload as it is applied.
+    pub workload: Workload,
+    /// The workload as it exists now.
+    pub now: Option<Workload>,
+    /// Names of the Secrets among the manifests.
+    pub secrets: Vec<String>,
+    /// Digest of what a plan binds besides the placement.
+    bound: Hash,
+    /// Secrets that this command seals.
+    parts: Vec<Part>,
+    /// Secrets that stay as they were sealed.
+    kept: Vec<SealedSecret>,
+}
+
+/// A secret to be sealed.
+struct Part {
+    name: SecretName,
+    values: SecretValues,
+    old: Old,
+    /// True if the values are unchanged. The secret is then sealed only if a site cannot open it yet.
+    same: bool,
+    delegated: bool,
+}
+
+/// Compares a workload with the current state. Changes nothing.
+pub async fn ready(client: &Client, described: &Described, how: &SecretsAmong) -> Result<Ready, Failure> {
+    let name = described.workload.name.clone();
+    let now = client.get(Kind::Workload, name.as_str()).await?.map(|read| from_resource(&read.value)).transpose()?;
+    let Parted { mut workload, volatile, names, fixed, generated, authority, bound } =
+        part(described, how.plain_secrets);
+    if workload.spec.has_data_or_names() && !now.as_ref().is_some_and(|now: &Workload| now.spec.has_data_or_names()) {
+        let field = if workload.spec.data.is_some() { "spec.data" } else { "spec.names" };
+        check_format(client, &workload, field, DATA_AND_NAMES).await?;
+    }
+    if workload.spec.failover == verbund_model::resource::FailoverAuthority::WithinRpo {
+        check_format(client, &workload, "failover: within-rpo", verbund_machine::DATABASE_CHECKS).await?;
+    }
+    database::require_operator(&mut workload, now.as_ref());
+    let bound = json!([&workload.organisation, &workload.customer, without_manifests(&workload), bound]);
+    let bound = Hash(Sha256::digest(bound.to_string()).into());
+    let (mut parts, mut kept) = (Vec::new(), Vec::new());
+    if !fixed.is_empty() {
+        let (name, old) = existing(client, &name, FIXED.to_owned()).await?;
+        let same = old.as_ref().is_some_and(|(_, old)| Note::read(client, old).is_some_and(|note| note.is_of(&fixed)));
+        workload.spec.sealed_manifests.insert(name.clone());
+        parts.push(Part { name, values: fixed, old, same, delegated: false });
+    }
+    let mut missing: BTreeSet<&String> = generated.keys().collect();
+    for number in 1.. {
+        if missing.is_empty() {
+            break;
+        }
+        let (name, old) = existing(client, &name, format!("{GENERATED}{number}")).await?;
+        let before = missing.len();
+        if let Some((_, old)) = old.as_ref().filter(|_| !how.renew_secrets) {
+            missing.retain(|key| !old.sealed.keys.contains(*key));
+            if missing.len() < before {
+                workload.spec.sealed_manifests.insert(name);
+                kept.push(old.clone());
+            }
+            continue;
+        }
+        let mut values = SecretValues::default();
+        for key in std::mem::take(&mut missing) {
+            values.insert(key.clone(), generated[key].clone());
+        }
+        workload.spec.sealed_manifests.insert(name.clone());
+        // Only its sites will ever know these values, so they may seal them for further sites.
+        parts.push(Part { name, values, old, same: false, delegated: true });
+    }
+    if let Some(secret) = workload.spec.data.as_ref().and_then(Data::authority) {
+        workload.spec.secrets.insert(secret.clone());
+        match prepare_authority(client, &workload, secret, authority).await? {
+            Authority::Kept(old) => kept.push(old),
+            Authority::ToSeal(part) => parts.push(part),
+        }
+    }
+    let bytes: usize = parts.iter().flat_map(|part| part.values.iter()).map(|(_, value)| value.len()).sum();
+    if bytes as u64 > MAX_SECRET_BYTES {
+        let (name, most) = (workload.name.to_string(), MAX_SECRET_BYTES >> 10);
+        return Err(Failure::new(t!("among-large", workload = name, found = bytes >> 10, most = most)));
+    }
+    let newly_sealed = parts.iter().any(|part| !part.same);
+    keep(&mut workload, &volatile, now.as_ref(), how.renew_secrets, newly_sealed);
+    Ok(Ready { workload, now, secrets: names, bound, parts, kept })
+}
+
+/// Fails if the federation has not switched on the log format that a field needs.
+async fn check_format(client: &Client, workload: &Workload, field: &str, format: u32) -> Result<(), Failure> {
+    let current = client.formats().await?.switched_on;
+    if current >= format {
+        return Ok(());
+    }
+    let name = workload.name.to_string();
+    Err(Failure::new(t!("database-format", workload = name, field = field, format = format, current = current))
+        .remedy(t!("client-format-remedy")))
+}
+
+/// The CA of a workload's database.
+enum Authority {
+    Kept(SealedSecret),
+    ToSeal(Part),
+}
+
+/// Keeps the CA that is sealed, unless the manifests contain another one. Creates one if there is none. A generated CA is
+/// never renewed, because the running databases would stop trusting each other.
+async fn prepare_authority(
+    client: &Client,
+    workload: &Workload,
+    name: SecretName,
+    given: Option<GivenAuthority>,
+) -> Result<Authority, Failure> {
+    let old = find(client, &workload.name, &name).await?;
+    let is_generated = given.as_ref().is_none_or(|given| given.is_generated);
+    if let Some((_, old)) = old.as_ref().filter(|_| is_generated) {
+        if ![authority::CERTIFICATE, authority::KEY].iter().all(|key| old.sealed.keys.contains(*key)) {
+            let (secret, keys) = (format!("{}.{name}", workload.name), listed(&old.sealed.keys));
+            return Err(Failure::new(t!("database-ca-keys", secret = secret.as_str(), keys = keys))
+                .remedy(t!("database-ca-keys-remedy", secret = secret)));
+        }
+        return Ok(Authority::Kept(old.clone()));
+    }
+    let values = match &given {
+        Some(given) => authority::given(&name, &given.secret)?,
+        None => authority::create(&workload.name, &name)?,
+    };
+    if old.is_none() {
+        // The plan and the first command leave `data` out until the CA is sealed. This finds mistakes in it before that.
+        let mut whole = workload.clone();
+        // Their zone may be among the same documents.
+        whole.spec.names.clear();
+        client.plan(&whole).await?;
+    }
+    let same = old.as_ref().is_some_and(|(_, old)| Note::read(client, old).is_some_and(|note| note.is_of(&values)));
+    // As with other generated values, only its sites know the key, so they may seal it for further sites.
+    Ok(Authority::ToSeal(Part { name, values, old, same, delegated: is_generated }))
+}
+
+fn without_manifests(workload: &Workload) -> Workload {
+    let mut workload = workload.clone();
+    workload.spec.manifests.clear();
+    workload
+}
+
+async fn existing(client: &Client, workload: &WorkloadName, name: String) -> Result<(SecretName, Old), Failure> {
+    let name: SecretName = name.parse().map_err(Failure::internal)?;
+    let old = find(client, workload, &name).await?;
+    Ok((name, old))
+}
+
+/// Keeps the earlier values of what a chart generates at each rendering. In Secrets that are not sealed, they are
+/// always kept. Elsewhere a new value restarts pods, so the earlier ones are kept if nothing else has changed.
+fn keep(
+    workload: &mut Workload,
+    volatile: &[volatile::Volatile],
+    now: Option<&Workload>,
+    renew: bool,
+    newly_sealed: bool,
+) {
+    let Some(now) = now.filter(|_| !renew) else { return };
+    let with = |all: bool| -> Workload {
+        let mut workload = workload.clone();
+        for (manifest, volatile) in workload.spec.manifests.iter_mut().zip(volatile) {
+            if !volatile.is_empty() && (all || manifest.to_value()["kind"] == "Secret") {
+                *manifest = volatile::kept(manifest, volatile, &now.spec.manifests);
+            }
+        }
+        workload
+    };
+    let whole = with(true);
+    *workload = if !newly_sealed && whole.spec == now.spec { whole } else { with(false) };
+}
+
+impl Ready {
+    /// Returns the workload as it is planned. Secrets that are not sealed yet are left out, because they will be sealed
+    /// for every site that might run the workload.
+    pub fn planned(&self) -> Workload {
+        let mut workload = self.workload.clone();
+        for part in &self.parts {
+            workload.spec.sealed_manifests.remove(&part.name);
+            // The log refuses `data` without its CA.
+            if self.is_authority(&part.name) && part.old.is_none() {
+                workload.spec.secrets.remove(&part.name);
+                workload.spec.data = None;
+            }
+        }
+        workload
+    }
+
+    fn is_authority(&self, name: &SecretName) -> bool {
+        self.workload.spec.data.as_ref().and_then(Data::authority).as_ref() == Some(name)
+    }
+
+    /// Returns the workload as it is created before its secrets are sealed.
+    fn bare(&self) -> Workload {
+        let mut bare = self.planned();
+        if self.workload.spec.data.is_some() {
+            // A database must begin in a cluster that can run it, because it moves only by replication.
+            bare.spec.requirements.kinds.extend(database::kinds_of_operators(&self.workload));
+        }
+        bare.spec.manifests.clear();
+        bare.spec.names.clear();
+        bare
+    }
+
+    /// Returns the sites to seal for, or `None` if the workload fits none.
+    async fn recipients(&self, client: &Client) -> Result<Option<Recipients>, Failure> {
+        // The CA cannot be sealed here again, so it is also sealed for sites that install the operator later.
+        let ignored: &[Rule] = if self.workload.spec.data.is_some() { &[Rule::ApiKinds] } else { &[] };
+        match recipients::fitting(client, &self.workload.name, ignored).await {
+            Err(nowhere) if nowhere.exit() == Exit::NotPlaceable => Ok(None),
+            to => to.map(Some),
+        }
+    }
+
+    /// Returns the id of a plan. It covers the placement and the manifests.
+    pub fn plan_id(&self, dry: &DryRun) -> Hash {
+        let all = [b"verbund.plan.v2".as_slice(), &dry.hash.0, &self.bound.0].concat();
+        Hash(Sha256::digest(all).into())
+    }
+
+    /// Returns the hash of the plan that the log must expect, if the user has seen the plan with the id `seen`. Returns
+    /// `None` if nothing would change. Fails if the plan has changed since. Also accepts an id of earlier
+    /// releases, which covers only the placement.
+    pub async fn expected(&self, client: &Client, seen: Hash) -> Result<Option<Hash>, Failure> {
+        if self.now.as_ref() == Some(&self.workload) && self.parts.iter().all(|part| part.same) {
+            return Ok(None);
+        }
+        let dry = client.plan(&self.planned()).await?.value;
+        if seen != self.plan_id(&dry) && seen != dry.hash {
+            return Err(Failure::new(t!("apply-plan-other", workload = self.workload.name.to_string()))
+                .remedy(t!("apply-plan-other-remedy")));
+        }
+        Ok(Some(dry.hash))
+    }
+
+    /// Describes what happens to the Secrets among the manifests, if there are any.
+    pub fn fate(&self, plain: bool) -> Option<String> {
+        if self.secrets.is_empty() {
+            return None;
+        }
+        let (workload, secrets) = (self.workload.name.to_string(), listed(&self.secrets));
+        Some(if plain {
+            t!("among-plain", workload = workload, secrets = secrets)
+        } else {
+            t!("among-sealed", workload = workload, secrets = secrets)
+        })
+    }
+
+    /// Returns true if the workload existed before, and has Secrets to be sealed.
+    pub fn has_sealed(&self) -> bool {
+        self.now.is_some() && !self.parts.is_empty()
+    }
+
+    /// Seals the same Secrets for the sites at which the workload may run only since it was applied.
+    pub async fn seal_further(&self, client: &Client, tell: &mut (dyn FnMut(&str) + Send)) -> Result<(), Failure> {
+        let Some(to) = self.recipients(client).await? else { return Ok(()) };
+        self.seal_for(client, &to, tell).await
+    }
+
+    /// Seals the Secrets before the workload itself is applied. A new workload is first applied without manifests, because
+    /// nothing can be sealed for a workload that does not exist. Returns true if that was done, with the change from `first`.
+    pub async fn seal(
+        &self,
+        client: &Client,
+        first: impl FnOnce(Workload) -> Change,
+        tell: &mut (dyn FnMut(&str) + Send),
+    ) -> Result<bool, Failure> {
+        if self.parts.is_empty() && self.workload.spec.data.is_none() {
+            return Ok(false);
+        }
+        if self.now.is_none() {
+            client.write_if(first(self.bare())).await?;
+        }
+        let Some(to) = self.recipients(client).await? else {
+            // The workload waits for a place. Its Secrets are sealed when it is applied again.
+            if !self.parts.is_empty() {
+                tell(&t!("among-nowhere", workload = self.workload.name.to_string()));
+            }
+            return Ok(self.now.is_none());
+        };
+        self.seal_for(client, &to, tell).await?;
+        Ok(self.now.is_none())
+    }
+
+    async fn seal_for(
+        &self,
+        client: &Client,
+        to: &Recipients,
+        tell: &mut (dyn FnMut(&str) + Send),
+    ) -> Result<(), Failure> {
+        let opens = |old: &SealedSecret| {
+            to.iter().all(|(site, key)| old.sealed.recipients.get(site).is_some_and(|found| found.key == *key))
+        };
+        for old in self.kept.iter().filter(|old| !opens(old)) {
+            let (secret, sites) = (old.name.to_string(), listed(old.sealed.recipients.keys()));
+            let workload = old.workload.to_string();
+            tell(&if self.is_authority(&old.name) {
+                t!("database-ca-sites", workload = workload, secret = secret, sites = sites)
+            } else {
+                t!("among-generated", workload = workload, secret = secret, sites = sites)
+            });
+        }
+        for part in &self.parts {
+            if part.same && part.old.as_ref().is_some_and(|(_, old)| opens(old)) {
+                continue;
+            }
+            let to_seal = secret::SecretToSeal {
+                workload: &self.workload,
+                name: &part.name,
+                values: &part.values,
+                to,
+                same_values: part.same,
+            };
+            let revision = secret::put(client, &to_seal, part.delegated, part.old.clone()).await?.revision;
+            if !part.delegated {
+                Note::write(client, &self.workload.name, &part.name, revision, &part.values)?;
+            }
+            if self.is_authority(&part.name) && !part.same {
+                let (workload, secret) = (self.workload.name.to_string(), part.name.to_string());
+                tell(&t!("database-ca-sealed", workload = workload, secret = secret, sites = listed(to.keys())));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A note about the values that this user sealed last, so that the same values are not sealed again. They cannot be
+/// opened here for a comparison. The note has their digest, and the key for it, which is stored nowhere else.
+#[derive(Serialize, Deserialize)]
+struct Note {
+    revision: u64,
+    key: Hash,
+    digest: Hash,
+}
+
+impl Note {
+    fn path(client: &Client, workload: &WorkloadName, secret: &SecretName) -> std::path::PathBuf {
+        let name = if secret.as_str() == FIXED { workload.to_string() } else { format!("{workload}.{secret}") };
+        client.paths().sealed().join(format!("{}-{name}.json", client.context().federation))
+    }
+
+    fn read(client: &Client, old: &SealedSecret) -> Option<Self> {
+        let text = files::read_text(&Self::path(client, &old.workload, &old.name), 4096).ok()??;
+        serde_json::from_str(&text).ok().filter(|note: &Self| note.revision == old.sealed.revision)
+    }
+
+    fn write(
+        client: &Client,
+        workload: &WorkloadName,
+        secret: &SecretName,
+        revision: u64,
+        values: &SecretValues,
+    ) -> Result<(), Failure> {
+        let key = Hash(rand::random());
+        let note = Self { revision, digest: digest(&key, values), key };
+        Ok(files::replace(&Self::path(client, workload, secret), &serde_json::to_vec(&note)?)?)
+    }
+
+    fn is_of(&self, values: &SecretValues) -> bool {
+        digest(&self.key, values) == self.digest
+    }
+}
+
+fn digest(key: &Hash, values: &SecretValues) -> Hash {
+    let mut digest = Sha256::new().chain_update(key.0);
+    for part in values.iter().flat_map(|(key, value)| [key.as_bytes(), value]) {
+        digest.update((part.len() as u64).to_be_bytes());
+        digest.update(part);
+    }
+    Hash(digest.finalize().into())
+}

@@ -1,0 +1,74 @@
+//! Secrets of workloads, sealed here for the sites that may run them. No unencrypted value leaves this process.
+
+pub(crate) mod among;
+pub mod manifests;
+pub mod recipients;
+pub mod values;
+
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, from_resource, read_all};
+use verbund_identity::Precondition;
+use verbund_keys::secret::{SealingContext, What};
+use verbund_keys::{SecretValues, seal_secret};
+use verbund_model::resource::{SealedSecret, Site, Workload};
+use verbund_model::view::Kind;
+use verbund_model::{Accepted, Command, SecretName, WorkloadName};
+use verbund_texts::t;
+
+use self::recipients::Recipients;
+
+/// Returns a secret and its version, if it exists.
+pub async fn find(
+    client: &Client,
+    workload: &WorkloadName,
+    name: &SecretName,
+) -> Result<Option<(u64, SealedSecret)>, Failure> {
+    let Some(read) = client.get(Kind::Secret, &format!("{workload}.{name}")).await? else { return Ok(None) };
+    Ok(Some((read.value.metadata.resource_version, from_resource(&read.value)?)))
+}
+
+/// Returns all sites, including excluded ones.
+pub async fn sites(client: &Client) -> Result<Vec<Site>, Failure> {
+    read_all(client, Kind::Site).await
+}
+
+pub struct SecretToSeal<'a> {
+    pub workload: &'a Workload,
+    pub name: &'a SecretName,
+    pub values: &'a SecretValues,
+    pub to: &'a Recipients,
+    /// True if the secret already has these values.
+    pub same_values: bool,
+}
+
+/// A secret that was sealed.
+pub struct Put {
+    pub revision: u64,
+    /// A translated description of the change.
+    pub about: String,
+    pub accepted: Accepted,
+}
+
+/// Seals values and writes them to the state.
+pub async fn put(
+    client: &Client,
+    to_seal: &SecretToSeal<'_>,
+    delegated: bool,
+    old: Option<(u64, SealedSecret)>,
+) -> Result<Put, Failure> {
+    let SecretToSeal { workload, name, values, to, same_values } = *to_seal;
+    let revision = old.as_ref().map_or(1, |(_, old)| old.sealed.revision.saturating_add(1));
+    // The federation is the one that the context has pinned, whatever a daemon answers.
+    let context = SealingContext {
+        federation: &client.context().federation,
+        what: What::Secret { organisation: &workload.organisation, workload: &workload.name, name },
+        revision,
+    };
+    let sealed = seal_secret(&context, values, to)?;
+    let about = t!("about-secret", secret = format!("{}.{name}", workload.name), revision = revision);
+    let precondition = Some(old.map_or(Precondition::Absent, |(version, _)| Precondition::Version(version)));
+    let command =
+        Command::ApplySecret { workload: workload.name.clone(), name: name.clone(), sealed, same_values, delegated };
+    let accepted = client.write_if(Change { about: about.clone(), command, precondition }).await?;
+    Ok(Put { revision, about, accepted })
+}

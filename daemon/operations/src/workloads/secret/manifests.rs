@@ -1,0 +1,93 @@
+//! Sealed manifests: values of a secret that its workload uses as manifests.
+
+use verbund_client::failure::Failure;
+use verbund_keys::SecretValues;
+use verbund_model::SecretName;
+use verbund_model::resource::Workload;
+use verbund_texts::t;
+use zeroize::Zeroizing;
+
+use crate::documents::document::manifests as judged;
+use crate::workloads::apply;
+
+/// Returns the values as they are sealed. If the workload uses the secret as manifests, each value is YAML or JSON as
+/// people write it, and becomes the JSON list that agents read. Fails if a value has no manifest, or one that no
+/// workload may have. Once it is sealed, only its site could find that out.
+pub fn as_named(workload: &Workload, name: &SecretName, values: SecretValues) -> Result<SecretValues, Failure> {
+    if !workload.spec.sealed_manifests.contains(name) {
+        return Ok(values);
+    }
+    let mut all = SecretValues::default();
+    for (key, value) in values.iter() {
+        all.insert(key.to_owned(), Zeroizing::new(list(workload, key, value)?));
+    }
+    Ok(all)
+}
+
+fn list(workload: &Workload, key: &str, value: &[u8]) -> Result<Vec<u8>, Failure> {
+    let none = || Failure::new(t!("secret-no-manifest", key = key));
+    let documents = apply::parse(key, std::str::from_utf8(value).map_err(|_| none())?)?;
+    if documents.is_empty() {
+        return Err(none());
+    }
+    if !documents.iter().all(serde_json::Value::is_object) {
+        return Err(none());
+    }
+    let wrong = |reason| Failure::new(format!("{key}: {reason}"));
+    let documents = judged::documents(documents).map_err(wrong)?;
+    let placed = documents.iter().cloned().enumerate().map(|(at, one)| (format!("{key}[{at}]"), one)).collect();
+    judged::judge_all(workload, placed).map_err(wrong)?;
+    serde_json::to_vec(&documents).map_err(Failure::internal)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use verbund_model::Document;
+
+    use super::*;
+
+    fn workload() -> Workload {
+        let spec = json!({
+            "requirements": { "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal",
+                "stage": "production", "amounts": {} },
+            "mode": { "parallel": { "copies": 1 } }, "stopBudget": 1000, "failover": "automatic",
+            "secrets": ["db"], "sealedManifests": ["net"], "manifests": [],
+        });
+        let spec = serde_json::from_value(spec).unwrap();
+        Workload {
+            name: "kfz".parse().unwrap(),
+            organisation: "o1".parse().unwrap(),
+            customer: None,
+            spec,
+            deleting: false,
+        }
+    }
+
+    fn sealed(name: &str, text: &str) -> Result<Vec<u8>, Failure> {
+        let mut values = SecretValues::default();
+        values.insert("net.yaml".to_owned(), Zeroizing::new(text.as_bytes().to_vec()));
+        let values = as_named(&workload(), &name.parse().unwrap(), values)?;
+        Ok(values.iter().next().unwrap().1.to_vec())
+    }
+
+    const TWO: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n---\n\
+                       apiVersion: v1\nkind: Service\nmetadata: {name: b}\n";
+
+    #[test]
+    fn sealed_manifests_become_json_lists() {
+        let list: Vec<Document> = serde_json::from_slice(&sealed("net", TWO).unwrap()).unwrap();
+        assert_eq!(list.iter().map(|one| one.to_value()["kind"].clone()).collect::<Vec<_>>(), ["ConfigMap", "Service"]);
+        assert_eq!(sealed("db", TWO).unwrap(), TWO.as_bytes());
+    }
+
+    #[test]
+    fn invalid_manifests_are_refused_before_sealing() {
+        for wrong in ["", "# nothing", "[1, 2]", "a: b: c"] {
+            assert!(sealed("net", wrong).unwrap_err().to_string().contains("net.yaml"), "{wrong:?}");
+        }
+        let elsewhere = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, namespace: other}\n";
+        let refused = sealed("net", elsewhere).unwrap_err().to_string();
+        assert!(refused.contains("net.yaml: v1/ConfigMap a: metadata.namespace"), "{refused}");
+    }
+}

@@ -1,0 +1,137 @@
+//! Restores a backup: as a new node that need not fetch everything, or, if nothing else is left, as the node from which
+//! the next federation generation is founded.
+//!
+//! A backup is an audit export with a manifest that its node signs. The state is rebuilt from it alone. Each author's
+//! signature is checked, up to a head that a majority of sites signed, so the person who stores the backup need not be
+//! trusted. It contains no keys of a site.
+
+use std::fs::File;
+use std::io::{BufReader, Seek as _};
+use std::path::Path;
+
+use verbund_audit::{Content, Options, Report, each, verify_state};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_config::files;
+use verbund_identity::{SignedHead, key_id};
+use verbund_join::enrolment::Enrolment;
+use verbund_join::protocol::Member;
+use verbund_keys::{AwsVerifier, KeyLabel, StoredKey};
+use verbund_machine::{Held, State};
+use verbund_model::NodeId;
+use verbund_model::resource::{KeyOwner, Node, NodeStanding, Site};
+use verbund_node::{RestoreAs, Restoring};
+use verbund_operations::audit::{failure, open};
+use verbund_store::Header;
+use verbund_texts::t;
+
+use crate::local_site::keys_directory;
+use crate::node::copy_site_keys;
+
+/// A verified backup, and the state at its end.
+pub struct Backup {
+    pub report: Report,
+    file: File,
+    /// The state with which the backup begins, if it does not reach back to the genesis.
+    start: Option<State>,
+    state: State,
+}
+
+/// Fails if a verified export was not made as a backup.
+pub fn check_manifest(report: &Report) -> Result<(), Failure> {
+    if report.manifest.is_some() {
+        return Ok(());
+    }
+    Err(Failure::new(t!("backup-no-manifest")).remedy(t!("backup-no-manifest-remedy")).exit_with(Exit::CheckFailed))
+}
+
+impl Backup {
+    /// Reads and verifies a backup. Fails with the first error in it.
+    pub fn read(path: &Path, options: &Options) -> Result<Self, Failure> {
+        let mut file = open(path)?;
+        let mut start = None;
+        let verified = verify_state(BufReader::new(&file), options, &AwsVerifier, &mut |before, _| {
+            start.get_or_insert_with(|| before.clone());
+        });
+        let (report, state) = verified.map_err(|bad| failure(&bad))?;
+        check_manifest(&report)?;
+        file.rewind()?;
+        let start = start.filter(|start| start.entries() > 0);
+        Ok(Self { file, report, start, state })
+    }
+
+    /// Restores the node whose keys are in `from` to the directory `to` under its old id, when only backups are left.
+    /// The node takes part in nothing until the coordinators' recovery names it.
+    pub fn survive(&self, from: &Path, to: &Path) -> Result<Node, Failure> {
+        let (from, keys) = (keys_directory(from), keys_directory(to));
+        let key = StoredKey::read(&from.join("node.key"))?;
+        key.expect_label(KeyLabel::Node)?;
+        let node = self.owner(&key).ok_or_else(|| {
+            Failure::new(t!("backup-no-node", path = from.display().to_string())).remedy(t!("backup-no-node-remedy"))
+        })?;
+        if Enrolment::exists(to) {
+            return Err(Failure::new(t!("backup-not-empty", path = to.display().to_string())));
+        }
+        copy_site_keys(&from, &keys)?;
+        files::replace(&keys.join("node.key"), &std::fs::read(from.join("node.key"))?)?;
+        self.fill(to, node.id, RestoreAs::Survivor)?;
+        // Written last: a directory with an enrolment counts as complete.
+        self.enrolment(&node).write(to, self.state.genesis())?;
+        Ok(node)
+    }
+
+    /// Returns the active node that has this key.
+    fn owner(&self, key: &StoredKey) -> Option<Node> {
+        let KeyOwner::Node { node } = self.state.key(&key_id(key.public_key()))?.value.owner else { return None };
+        let node = &self.state.node(&node)?.value;
+        (node.standing == NodeStanding::Active).then(|| node.clone())
+    }
+
+    /// Returns the node's enrolment, rebuilt from the state.
+    fn enrolment(&self, node: &Node) -> Enrolment {
+        let member = |(node, site): (&Held<Node>, &Held<Site>)| Member {
+            node: node.value.id,
+            site: site.value.name.clone(),
+            organisation: site.value.organisation.clone(),
+            anchors: site.value.anchors.clone(),
+            addresses: node.value.addresses.clone(),
+        };
+        let federation = &self.state.federation().value;
+        Enrolment {
+            v: Enrolment::VERSION,
+            federation: federation.id,
+            federation_name: federation.name.clone(),
+            generation: node.id.generation(),
+            site: node.site.clone(),
+            node: node.id,
+            index: self.state.applied().index,
+            members: self.state.active_nodes().map(member).collect(),
+        }
+    }
+
+    /// Writes the backup to the store of a node.
+    pub fn fill(&self, data_dir: &Path, node: NodeId, how: RestoreAs) -> Result<(), Failure> {
+        let header = Header { node: node.0, federation: self.report.federation.0.0 };
+        let mut restoring = Restoring::begin(&data_dir.join("state"), header, how)?;
+        let (mut last, mut heads): (u64, Vec<SignedHead>) = (0, Vec::new());
+        if let Some(start) = &self.start {
+            restoring.begin_with(start)?;
+            last = start.applied().index;
+        }
+        each(BufReader::new(&self.file), &mut |content| {
+            match content {
+                Content::Head(head) => heads.push(head),
+                Content::Record(record) => {
+                    if !heads.is_empty() {
+                        restoring.checkpoint(last, &std::mem::take(&mut heads)).map_err(std::io::Error::other)?;
+                    }
+                    last = record.at.index;
+                    restoring.record(&record).map_err(std::io::Error::other)?;
+                }
+            }
+            Ok(())
+        })?;
+        restoring.checkpoint(last, &heads)?;
+        Ok(restoring.finish(&self.state)?)
+    }
+}
