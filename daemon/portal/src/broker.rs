@@ -1,6 +1,11 @@
 //! The Open Service Broker API 2.17 below `/v2`. An instance is an order, and each binding returns its access data.
+//!
+//! The broker matches its paths itself. The names of stored orders are hashes of ids as they were sent, and axum would
+//! decode those ids.
 
 mod catalog;
+
+use std::sync::Arc;
 
 use http::StatusCode as Status;
 use schemars::JsonSchema;
@@ -79,17 +84,19 @@ fn busy() -> Failure {
     Failure::new(t!("broker-busy")).of_kind(ProblemKind::VersionMismatch)
 }
 
-pub async fn answer(call: &Call<'_>) -> Result<Reply, Failure> {
+pub async fn answer(call: Arc<Call>) -> Result<Reply, Failure> {
     if !call.header("x-broker-api-version").starts_with("2.") {
         return Ok(refusal(Status::PRECONDITION_FAILED, None, &t!("broker-version")));
     }
+
     let (method, segments) = (call.head.method.as_str(), call.segments());
     let (id, rest) = match &segments[..] {
-        ["catalog"] if method == "GET" => return catalog::all(call).await,
+        ["catalog"] if method == "GET" => return catalog::all(&call).await,
         ["service_instances", id, rest @ ..] if !id.is_empty() => (*id, rest),
         _ => return Err(not_found()),
     };
-    let instance = Instance::read(call, id).await?;
+
+    let instance = Instance::read(&call, id).await?;
     if method != "GET" && rest.is_empty() && instance.parameter("accepts_incomplete").as_deref() != Some("true") {
         return Ok(refusal(Status::UNPROCESSABLE_ENTITY, Some("AsyncRequired"), &t!("broker-async")));
     }
@@ -98,6 +105,7 @@ pub async fn answer(call: &Call<'_>) -> Result<Reply, Failure> {
             .into_iter()
             .try_for_each(|field| required(field, instance.parameter(field)).map(drop))?;
     }
+
     match (method, rest) {
         ("PUT", []) => instance.provision().await,
         ("PATCH", []) => instance.update().await,
@@ -110,14 +118,14 @@ pub async fn answer(call: &Call<'_>) -> Result<Reply, Failure> {
 }
 
 struct Instance<'a> {
-    call: &'a Call<'a>,
+    call: &'a Call,
     name: OrderName,
     /// `None` if the client has no such order.
     found: Option<Found>,
 }
 
 impl<'a> Instance<'a> {
-    async fn read(call: &'a Call<'a>, id: &str) -> Result<Self, Failure> {
+    async fn read(call: &'a Call, id: &str) -> Result<Self, Failure> {
         let (caller, client) = (&call.caller, call.client());
         let hash = sha256(format!("{}\n{}\n{id}", caller.organisation, caller.name).as_bytes()).to_string();
         let name: OrderName = format!("osb-{hash:.32}").parse()?;
@@ -146,6 +154,7 @@ impl<'a> Instance<'a> {
         required("space_guid", body.space_guid.as_ref())?;
         let (entry, version, plan) =
             catalog::find(self.call, &body.service_id, required("plan_id", body.plan_id.as_ref())?)?;
+
         let keys = OrderKeys::open(client).await?;
         if let Some(Found { order, .. }) = self.found.as_ref().filter(|found| !found.order.state.is_abandoned()) {
             let is_same =
@@ -156,6 +165,7 @@ impl<'a> Instance<'a> {
                 _ => refusal(Status::CONFLICT, None, &t!("broker-exists")),
             });
         }
+
         let request = OrderRequest {
             broker: Some(body.hash()),
             parameters: body.parameters.unwrap_or_default(),
@@ -175,6 +185,7 @@ impl<'a> Instance<'a> {
         let mut spec = OrderSpec::of(&found.order, &keys)
             .ok_or_else(|| Failure::new(t!("order-unreadable")).of_kind(ProblemKind::Conflict))?;
         catalog::check_service(self.call, &body.service_id, &spec.entry)?;
+
         // The version stays, unless the plan changes. Then it is the one whose prices the catalog shows.
         if let Some(id) = body.plan_id.filter(|id| *id != catalog::id(self.call, &spec.entry, Some(&spec.plan))) {
             let (_, version, plan) = catalog::find(self.call, &body.service_id, &id)?;
@@ -186,6 +197,7 @@ impl<'a> Instance<'a> {
             (spec.version, spec.plan) = (Some(version), plan);
         }
         spec.request.parameters.extend(body.parameters.unwrap_or_default());
+
         let is_changing = found.order.wanted.is_some();
         if found.order.state != OrderState::Active {
             return Err(busy());
@@ -248,6 +260,7 @@ impl<'a> Instance<'a> {
     async fn binding(&self, method: &str, id: &str) -> Result<Reply, Failure> {
         let (store, name) = (&self.call.portal.store, self.name.as_str());
         let stored = store.binding(name, id)?;
+
         let status = match (method, stored) {
             ("DELETE", None) => return Ok(empty(Status::GONE)),
             ("DELETE", Some(_)) => return store.set_binding(name, id, None).map(|()| empty(Status::OK)),
@@ -266,6 +279,7 @@ impl<'a> Instance<'a> {
                 }
             }
         };
+
         let access = OrderKeys::open(self.call.client()).await?.access(&self.serving()?.order).ok_or_else(busy)?;
         Ok(Reply::json(status, &json!({ "credentials": access })))
     }

@@ -7,11 +7,11 @@ mod receiver;
 mod schedule;
 mod template;
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::sync::Notify;
 use verbund_client::failure::Failure;
@@ -22,6 +22,7 @@ use verbund_model::resource::Millis;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::services::order::{Found, key};
 use verbund_texts::{millis_of, t, utc};
+use verbund_view::clean_text;
 
 use self::receiver::{Outcome, Receiver};
 use self::schedule::Schedule;
@@ -30,7 +31,7 @@ use crate::api::wire::{Order, Statement, Ticket};
 use crate::config::{EventConfig, PortalConfig};
 use crate::gate::Caller;
 use crate::store::{Delivered, Store};
-use crate::{Portal, api, log};
+use crate::{Portal, api};
 
 /// The kind and the name of a resource.
 type Subject = (Kind, String);
@@ -44,7 +45,7 @@ pub struct Subscription {
     receiver: Receiver,
     template: Option<Template>,
     reference: Option<String>,
-    schedule: RefCell<Schedule<Subject>>,
+    schedule: Mutex<Schedule<Subject>>,
     changed: Notify,
 }
 
@@ -69,6 +70,7 @@ impl Subscription {
         if settings.reference.as_ref().is_some_and(|pointer| !pointer.starts_with('/')) {
             return Err(Failure::new(t!("portal-reference-form")));
         }
+
         Ok(Self {
             caller: Arc::clone(callers.get(&settings.client).ok_or_else(unknown)?),
             started: store.started(&id, now())?,
@@ -77,7 +79,7 @@ impl Subscription {
             receiver: Receiver::new(settings, config)?,
             template: settings.template.as_ref().map(|path| Template::read(&config.path(path))).transpose()?,
             reference: settings.reference.clone(),
-            schedule: RefCell::default(),
+            schedule: Mutex::default(),
             changed: Notify::new(),
         })
     }
@@ -89,13 +91,16 @@ impl Subscription {
             Some(one) => self.kinds.contains(&one.0).then_some(one).into_iter().collect(),
             None => self.kinds.iter().flat_map(every).chain(self.delivered_subjects(portal)).collect(),
         };
-        subjects.into_iter().for_each(|subject| self.schedule.borrow_mut().add(subject, now()));
+        subjects.into_iter().for_each(|subject| self.schedule.lock().add(subject, now()));
         self.changed.notify_one();
     }
 
     /// These include resources that were deleted while the portal was stopped.
     fn delivered_subjects(&self, portal: &Portal) -> Vec<Subject> {
-        let all = portal.store.subjects(&self.id).inspect_err(|failure| log(failure.problem())).unwrap_or_default();
+        let all = portal.store.subjects(&self.id).unwrap_or_else(|failure| {
+            tracing::error!(error = failure.problem(), "cannot read the delivered events; deletions may not be sent");
+            Vec::new()
+        });
         let parsed = all.iter().filter_map(|subject| {
             let (plural, name) = subject.split_once('/')?;
             Some((*self.kinds.iter().find(|kind| kind.plural() == plural)?, name.to_owned()))
@@ -112,7 +117,7 @@ impl Subscription {
     /// Delivers events one after the other, until the receiver answers that it is gone.
     pub async fn send(&self, portal: &Portal) {
         loop {
-            let next = self.schedule.borrow_mut().take(now());
+            let next = self.schedule.lock().take(now());
             let (subject, failures) = match next {
                 Ok(next) => next,
                 Err(wait) => {
@@ -120,22 +125,26 @@ impl Subscription {
                     continue;
                 }
             };
+
             let outcome = self.deliver(portal, &subject).await.unwrap_or_else(|failure| {
                 Some(Outcome::Failed { reason: failure.problem().to_owned(), is_away: true, pause: 0 })
             });
+
             let (host, name) = (self.receiver.host(), self::subject((subject.0, &subject.1)));
             match outcome {
                 None => tokio::task::yield_now().await,
-                Some(Outcome::Delivered(_)) => self.schedule.borrow_mut().succeeded(now()),
-                Some(Outcome::Gone) => return log(&t!("portal-receiver-gone", host = host)),
+                Some(Outcome::Delivered(_)) => self.schedule.lock().succeeded(now()),
+                Some(Outcome::Gone) => return tracing::warn!("{}", t!("portal-receiver-gone", host = host)),
                 Some(Outcome::Failed { reason, is_away, pause }) => {
-                    let next = self.schedule.borrow_mut().failed(subject, failures, now(), is_away, pause);
-                    let at = verbund_texts::local(next);
-                    log(&if schedule::is_exhausted(failures) {
-                        t!("portal-event-alarm", subject = name, host = host, reason = reason, at = at)
+                    let next = self.schedule.lock().failed(subject, failures, now(), is_away, pause);
+                    let (at, reason) = (verbund_texts::local(next), clean_text(&reason));
+                    if schedule::is_exhausted(failures) {
+                        let text = t!("portal-event-alarm", subject = name, host = host, reason = reason, at = at);
+                        tracing::error!("{text}");
                     } else {
-                        t!("portal-event-failed", subject = name, host = host, reason = reason, at = at)
-                    });
+                        let text = t!("portal-event-failed", subject = name, host = host, reason = reason, at = at);
+                        tracing::warn!("{text}");
+                    }
                 }
             }
         }
@@ -160,11 +169,13 @@ impl Subscription {
             }
             return Ok(outcome);
         };
+
         let version = resource.metadata.resource_version;
         // After a recovery from a backup, versions may be lower than before.
         if before.as_ref().is_some_and(|before| before.version == version) {
             return Ok(None);
         }
+
         let Some(data) = self.data(portal, &resource, before.as_ref()).await? else { return Ok(None) };
         let outcome = self.post(*kind, &subject, &version.to_string(), &resource.metadata.changed, &data).await;
         if let Outcome::Delivered(answer) = &outcome {
@@ -227,6 +238,7 @@ impl Subscription {
                 (api::is_visible(&portal.mirror, &ticket, own) && !is_history).then(|| json!(ticket))
             }
         };
+
         if data.is_some() {
             // A client whose key was revoked gets no events.
             key::user(&self.caller.client).await?;

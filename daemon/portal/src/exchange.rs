@@ -1,12 +1,14 @@
 //! A request of a known client, and the answer to it.
 
+use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use axum::response::{IntoResponse, Response};
 use http::header::{CACHE_CONTROL, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE, X_CONTENT_TYPE_OPTIONS};
 use http::request::Parts;
-use http::{HeaderName, HeaderValue, Request, Response, StatusCode};
-use http_body_util::{BodyExt as _, Full, Limited};
+use http::{HeaderName, HeaderValue, Request, StatusCode};
+use http_body_util::{BodyExt as _, Limited};
 use hyper::body::{Bytes, Incoming};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -24,8 +26,8 @@ use verbund_operations::documents::document;
 use verbund_operations::services::catalogue;
 use verbund_texts::t;
 
+use crate::Portal;
 use crate::gate::Caller;
-use crate::{Portal, log};
 
 /// How long a client may take for its handshake, its headers or its body.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
@@ -33,26 +35,30 @@ pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_BODY: usize = 64 * 1024;
 pub const JSON: &str = "application/json";
 
-pub struct Call<'a> {
-    pub portal: &'a Portal,
+pub struct Call {
+    pub portal: Arc<Portal>,
     pub caller: Arc<Caller>,
     pub head: Parts,
+    /// The id under which the answer and the log name this request.
+    pub id: String,
     network: Network,
     body: Bytes,
 }
 
-impl<'a> Call<'a> {
+impl Call {
     pub async fn read(
-        portal: &'a Portal,
+        portal: Arc<Portal>,
         caller: Arc<Caller>,
         network: Network,
         request: Request<Incoming>,
+        id: &str,
     ) -> Result<Self, Failure> {
         let (head, body) = request.into_parts();
         // Browsers send a remembered password with the requests of any page.
         if head.headers.contains_key(http::header::ORIGIN) {
             return Err(Failure::new(t!("portal-browser")).of_kind(ProblemKind::CrossOrigin));
         }
+
         let body = match tokio::time::timeout(READ_TIMEOUT, Limited::new(body, MAX_BODY).collect()).await {
             Ok(Ok(body)) => body.to_bytes(),
             Ok(Err(_)) => {
@@ -60,16 +66,21 @@ impl<'a> Call<'a> {
             }
             Err(_) => return Err(Failure::new(t!("portal-body-slow")).of_kind(ProblemKind::BodyTimeout)),
         };
-        Ok(Self { portal, caller, head, network, body })
+        Ok(Self { portal, caller, head, id: id.to_owned(), network, body })
     }
 
     pub fn client(&self) -> &Client {
         &self.caller.client
     }
 
-    /// Returns the segments of the path after the version.
+    /// Returns the segments of the path after the version, without decoding them.
     pub fn segments(&self) -> Vec<&str> {
         self.head.uri.path().split('/').skip(2).collect()
+    }
+
+    /// Returns the name in a path such as `/v1/orders/NAME`. An invalid name is not found.
+    pub fn name<T: FromStr>(&self) -> Result<T, Failure> {
+        self.segments().get(1).and_then(|name| name.parse().ok()).ok_or_else(not_found)
     }
 
     pub fn header(&self, name: &str) -> &str {
@@ -108,7 +119,7 @@ impl<'a> Call<'a> {
     }
 
     /// Hides what concerns the portal's operator, such as paths and addresses, and logs it instead.
-    pub fn explained(&self, failure: Failure, id: &str) -> Failure {
+    pub fn explained(&self, failure: Failure) -> Failure {
         let (kind, text) = match failure.kind() {
             Some(ProblemKind::Unauthenticated | ProblemKind::UnknownKey | ProblemKind::KeyRevoked) => {
                 (ProblemKind::NotAuthorised, t!("portal-user-refused"))
@@ -116,9 +127,11 @@ impl<'a> Call<'a> {
             Some(kind) if kind.status().is_client_error() => return failure,
             Some(ProblemKind::OutcomeUnknown) => (ProblemKind::OutcomeUnknown, t!("portal-outcome-unknown")),
             Some(_) => (ProblemKind::NoQuorum, t!("portal-unavailable")),
-            None => (ProblemKind::Internal, t!("portal-internal", id = id)),
+            None => (ProblemKind::Internal, t!("portal-internal", id = self.id.as_str())),
         };
-        log(&format!("{} {id}: {failure}", self.caller.name));
+
+        let error = verbund_view::clean_text(&failure.to_string());
+        tracing::warn!(client = self.caller.name, request = self.id, error, "cannot answer a request");
         Failure::new(text).of_kind(kind)
     }
 }
@@ -131,7 +144,8 @@ fn parameters(head: &Parts) -> impl Iterator<Item = (String, String)> {
     form_urlencoded::parse(head.uri.query().unwrap_or_default().as_bytes()).into_owned()
 }
 
-/// Reads the query strictly. Only the parameters in `NUMBERS` are numbers.
+/// Reads the query strictly. Only the parameters in `NUMBERS` are numbers. Unlike axum's extractors, this function and
+/// [`read_json`] explain their errors in the client's language.
 pub fn read_query<T: DeserializeOwned + JsonSchema>(head: &Parts) -> Result<T, Failure> {
     const NUMBERS: [&str; 2] = ["limit", "resourceVersion"];
     let (bad, mut fields) = (|reason| Failure::new(reason).of_kind(ProblemKind::BadQuery), Map::new());
@@ -162,11 +176,11 @@ pub fn not_found() -> Failure {
     Failure::new(t!("portal-not-found")).of_kind(ProblemKind::NotFound)
 }
 
-pub struct Reply(Response<Full<Bytes>>);
+pub struct Reply(pub Response);
 
 impl Reply {
     pub fn bytes(status: StatusCode, media_type: &str, content: Vec<u8>) -> Self {
-        let mut response = Response::new(Full::from(content));
+        let mut response = Response::new(content.into());
         *response.status_mut() = status;
         let reply = Self(response).header(CONTENT_TYPE, media_type);
         let reply = reply.header(CACHE_CONTROL, "no-store").header(X_CONTENT_TYPE_OPTIONS, "nosniff");
@@ -200,8 +214,10 @@ impl Reply {
     pub fn at(self, index: u64) -> Self {
         self.header(VERBUND_INDEX, &index.to_string())
     }
+}
 
-    pub fn into_response(self) -> Response<Full<Bytes>> {
+impl IntoResponse for Reply {
+    fn into_response(self) -> Response {
         self.0
     }
 }

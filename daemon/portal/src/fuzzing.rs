@@ -1,9 +1,8 @@
 //! The readers of requests, for the fuzz targets in `chaos-tests/fuzz`.
 
+use axum::response::{IntoResponse as _, Response};
+use http::HeaderMap;
 use http::request::Parts;
-use http::{HeaderMap, Response};
-use http_body_util::Full;
-use hyper::body::Bytes;
 use verbund_api::preferred_language;
 
 use crate::api::wire::{CloseQuery, ListQuery, NewOrder, NewTicket, OrderPatch, Provided, Reason, StepQuery, Usage};
@@ -18,7 +17,7 @@ pub fn login(headers: &HeaderMap) -> Option<(String, String)> {
 
 /// Reads a request as the type with this number, and returns the response if the portal rejects it.
 #[must_use]
-pub fn rejection(number: u8, head: &Parts, body: &[u8]) -> Option<Response<Full<Bytes>>> {
+pub fn rejection(number: u8, head: &Parts, body: &[u8]) -> Option<Response> {
     verbund_texts::within(preferred_language(&head.headers), || {
         let failure = match number {
             0 => read_query::<ListQuery>(head).err(),

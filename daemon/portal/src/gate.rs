@@ -1,6 +1,5 @@
 //! Identifies the client of a request, and limits its rate.
 
-use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 use std::sync::Arc;
@@ -10,6 +9,7 @@ use aws_lc_rs::constant_time::verify_slices_are_equal;
 use data_encoding::{BASE64, HEXLOWER};
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
+use parking_lot::Mutex;
 use serde::Serialize;
 use verbund_api::ProblemKind;
 use verbund_client::Client;
@@ -62,6 +62,12 @@ impl Caller {
         Ok(Self { name: name.to_owned(), organisation, client, secret, rate: Rate::new(rate, Instant::now()) })
     }
 
+    /// Counts a request. Fails if the client has sent too many.
+    pub fn check_rate(&self) -> Result<(), Failure> {
+        let too_many = || Failure::new(t!("portal-rate")).of_kind(ProblemKind::TooManyRequests);
+        self.rate.allows(Instant::now()).then_some(()).ok_or_else(too_many)
+    }
+
     /// Returns the keys for the orders of the client's organisation, or `None` if its user does not hold them.
     pub async fn keys(&self) -> Result<Option<OrderKeys>, Failure> {
         let stored = self.client.named(Kind::OrganisationKey, self.organisation.as_str()).await?;
@@ -78,37 +84,34 @@ pub fn login(headers: &HeaderMap) -> Option<(String, String)> {
     Some((name.to_owned(), password.to_owned()))
 }
 
-/// Returns the client whose name and password a request has. Fails if it has sent too many requests.
-pub fn admit(callers: &BTreeMap<String, Arc<Caller>>, headers: &HeaderMap) -> Result<Arc<Caller>, Failure> {
+/// Returns the client whose name and password a request has.
+pub fn identify(callers: &BTreeMap<String, Arc<Caller>>, headers: &HeaderMap) -> Result<Arc<Caller>, Failure> {
     let known = || {
         let (name, password) = login(headers)?;
         let given = sha256(password.as_bytes());
         callers.get(&name).filter(|caller| verify_slices_are_equal(&given.0, &caller.secret.0).is_ok())
     };
-    let caller = known().ok_or_else(|| Failure::new(t!("portal-login")).of_kind(ProblemKind::Unauthenticated))?;
-    if caller.rate.allows(Instant::now()) {
-        return Ok(Arc::clone(caller));
-    }
-    Err(Failure::new(t!("portal-rate")).of_kind(ProblemKind::TooManyRequests))
+    known().cloned().ok_or_else(|| Failure::new(t!("portal-login")).of_kind(ProblemKind::Unauthenticated))
 }
 
 /// Allows the requests of one second at once, and more as time passes.
 struct Rate {
     interval: Duration,
     /// The time until which earlier requests have used the allowance up.
-    used: Cell<Instant>,
+    used: Mutex<Instant>,
 }
 
 impl Rate {
     fn new(per_second: NonZeroU32, now: Instant) -> Self {
-        Self { interval: Duration::from_secs(1) / per_second.get(), used: Cell::new(now) }
+        Self { interval: Duration::from_secs(1) / per_second.get(), used: Mutex::new(now) }
     }
 
     fn allows(&self, now: Instant) -> bool {
-        let used = self.used.get().max(now) + self.interval;
-        let allows = used <= now + Duration::from_secs(1);
+        let mut used = self.used.lock();
+        let next = (*used).max(now) + self.interval;
+        let allows = next <= now + Duration::from_secs(1);
         if allows {
-            self.used.set(used);
+            *used = next;
         }
         allows
     }

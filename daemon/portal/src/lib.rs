@@ -15,6 +15,7 @@ mod exchange;
 pub mod fuzzing;
 mod gate;
 mod listen;
+mod routing;
 mod store;
 
 use std::collections::BTreeMap;
@@ -22,12 +23,16 @@ use std::sync::Arc;
 
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::{LocalSet, spawn_local};
+use tracing::Level;
+use tracing_subscriber::filter::Targets;
+use tracing_subscriber::prelude::*;
+use verbund_client::Client;
 use verbund_client::failure::Failure;
-use verbund_client::{Client, now, say};
 use verbund_model::view::Kind;
 use verbund_operations::cache::mirror::Mirror;
 use verbund_operations::services::catalogue::facts;
 use verbund_texts::t;
+use verbund_view::clean_text;
 
 pub use crate::config::PortalConfig;
 use crate::events::Subscription;
@@ -47,6 +52,8 @@ struct Portal {
 
 /// Serves until Ctrl-C or SIGTERM. `client_of` returns the client of a context.
 pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client, Failure>) -> Result<(), Failure> {
+    init_logging();
+
     let mut callers = BTreeMap::new();
     for (name, settings) in &config.clients {
         let caller = Caller::new(name, settings, config.rate, client_of(&settings.context)?).await;
@@ -57,6 +64,7 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
     if callers.values().map(federation).min() != callers.values().map(federation).max() {
         return Err(Failure::new(t!("portal-federations")));
     }
+
     let store = Store::open(&config.path(&config.state))?;
     let subscriptions =
         config.events.iter().map(|one| Subscription::new(one, &config, &callers, &store)).collect::<Result<_, _>>()?;
@@ -65,6 +73,7 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
         listeners.push(Listener::bind(settings, &config).await?);
     }
     let portal = Arc::new(Portal { callers, mirror: Mirror::default(), store, subscriptions });
+
     let mut terminated = signal(SignalKind::terminate())?;
     let serving = async {
         for at in 0..portal.subscriptions.len() {
@@ -85,6 +94,8 @@ pub async fn run(config: PortalConfig, client_of: impl Fn(&str) -> Result<Client
             _ = terminated.recv() => {}
         }
     };
+
+    // The mirror needs its watch and its readers on one thread.
     LocalSet::new().run_until(serving).await;
     Ok(())
 }
@@ -95,10 +106,17 @@ impl Portal {
         let kinds = [&facts::KINDS[..], &[Kind::CatalogueEntry, Kind::Incident, Kind::Change]].concat();
         let changed =
             |change: Option<(Kind, String)>| self.subscriptions.iter().for_each(|one| one.note(self, change.clone()));
-        self.mirror.keep_following(&clients, &kinds, changed, |failure| log(&failure.to_string())).await;
+        let failed = |failure: &Failure| {
+            tracing::warn!(error = clean_text(&failure.to_string()), "cannot watch the federation; retrying");
+        };
+        self.mirror.keep_following(&clients, &kinds, changed, failed).await;
     }
 }
 
-fn log(text: &str) {
-    say(&format!("{} {}", verbund_texts::local(now()), verbund_view::clean_text(text)));
+/// Logs to standard error, in the daemon's text format. Libraries only log warnings.
+fn init_logging() {
+    let targets = Targets::new().with_default(Level::WARN).with_target("verbund", Level::INFO);
+    let layer = tracing_subscriber::fmt::layer().with_writer(std::io::stderr).with_ansi(false);
+    // A subscriber that already exists is kept.
+    drop(tracing_subscriber::registry().with(layer.with_filter(targets)).try_init());
 }

@@ -1,11 +1,13 @@
-//! Accepts connections, and hands each request to the interface that its path names.
+//! Accepts connections, and limits their number.
+//!
+//! `axum::serve` has no limits for connections or headers, and would move requests off the mirror's thread.
 
+use std::cell::Cell;
 use std::convert::Infallible;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use http::{Request, StatusCode};
-use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -17,17 +19,19 @@ use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
-use verbund_api::{VERBUND_REQUEST, preferred_language};
 use verbund_client::failure::Failure;
 use verbund_model::resource::Network;
-use verbund_texts::{in_language, t};
+use verbund_texts::t;
+use verbund_tls::{ConnectionSlot, Gate, Limits};
 
 use crate::config::{ListenConfig, PortalConfig};
-use crate::exchange::{Call, READ_TIMEOUT, Reply};
-use crate::{Portal, api, broker, gate, log};
+use crate::exchange::READ_TIMEOUT;
+use crate::{Portal, routing};
 
 /// Open connections of one listener. Further ones wait.
 const MAX_CONNECTIONS: usize = 512;
+/// Open connections of one address on which no client has logged in. Further ones are closed at once.
+const MAX_ANONYMOUS_PER_ADDRESS: usize = MAX_CONNECTIONS / 2;
 
 pub struct Listener {
     socket: TcpListener,
@@ -55,31 +59,62 @@ impl Listener {
     pub async fn serve(self, portal: &Arc<Portal>) {
         let scheme = if self.tls.is_some() { "https" } else { "http" };
         let url = self.socket.local_addr().map(|address| format!("{scheme}://{address}")).unwrap_or_default();
-        log(&t!("portal-listening", url = url, network = self.network.as_str()));
-        let places = Arc::new(Semaphore::new(MAX_CONNECTIONS));
+        tracing::info!("{}", t!("portal-listening", url = url, network = self.network.as_str()));
+
+        let (places, addresses) = (Arc::new(Semaphore::new(MAX_CONNECTIONS)), AddressLimit::new());
         while let Ok(place) = Arc::clone(&places).acquire_owned().await {
-            let stream = match self.socket.accept().await {
-                Ok((stream, _)) => stream,
+            let (stream, remote) = match self.socket.accept().await {
+                Ok(accepted) => accepted,
                 Err(error) => {
                     // For example too many open files.
-                    log(&verbund_errors::io(&error));
+                    tracing::warn!(%error, "cannot accept a connection; retrying");
                     tokio::time::sleep(Duration::from_millis(200)).await;
                     continue;
                 }
             };
+            let Ok(slot) = addresses.enter(remote.ip()) else { continue };
+
             let (portal, tls, network) = (Arc::clone(portal), self.tls.clone(), self.network);
             tokio::task::spawn_local(async move {
                 match tls {
-                    None => converse(&portal, network, stream).await,
+                    None => converse(&portal, network, stream, slot).await,
                     Some(tls) => {
                         if let Ok(Ok(stream)) = timeout(READ_TIMEOUT, tls.accept(stream)).await {
-                            converse(&portal, network, stream).await;
+                            converse(&portal, network, stream, slot).await;
                         }
                     }
                 }
                 drop(place);
             });
         }
+    }
+}
+
+/// The limit that stops one address from taking all connections.
+///
+/// A reverse proxy has one address for all its clients. So loopback has no limit, and a connection counts only until a
+/// client logs in on it.
+struct AddressLimit(Arc<Gate>);
+
+struct TooManyConnections;
+
+impl AddressLimit {
+    fn new() -> Self {
+        Self(Gate::new(Limits {
+            connections: usize::MAX,
+            connections_per_source: MAX_ANONYMOUS_PER_ADDRESS,
+            handshakes: usize::MAX,
+            handshakes_per_source: usize::MAX,
+            ..Limits::default()
+        }))
+    }
+
+    /// Counts a connection until its slot is dropped. One from loopback needs no slot.
+    fn enter(&self, address: IpAddr) -> Result<Option<ConnectionSlot>, TooManyConnections> {
+        if address.to_canonical().is_loopback() {
+            return Ok(None);
+        }
+        self.0.enter(address).map(Some).ok_or(TooManyConnections)
     }
 }
 
@@ -92,32 +127,47 @@ fn acceptor(certificates: &str, key: &str) -> Result<TlsAcceptor, Failure> {
     Ok(Arc::new(config).into())
 }
 
-async fn converse(portal: &Portal, network: Network, stream: impl AsyncRead + AsyncWrite + Unpin) {
-    let service = service_fn(|request: Request<Incoming>| async {
-        let (language, id) = (preferred_language(request.headers()), format!("{:016x}", rand::random::<u64>()));
-        let reply = in_language(|| language, answer(portal, network, request, &id)).await;
-        Ok::<_, Infallible>(reply.header(VERBUND_REQUEST, &id).into_response())
+async fn converse(
+    portal: &Arc<Portal>,
+    network: Network,
+    stream: impl AsyncRead + AsyncWrite + Unpin,
+    slot: Option<ConnectionSlot>,
+) {
+    let slot = Cell::new(slot);
+    let service = service_fn(|request| async {
+        Ok::<_, Infallible>(routing::answer(portal, network, request, || slot.set(None)).await)
     });
+
     let mut builder = http1::Builder::new();
     builder.timer(TokioTimer::new()).header_read_timeout(READ_TIMEOUT).max_buf_size(64 * 1024);
     // A client that closes the connection is not an error.
     let _ended = builder.serve_connection(TokioIo::new(stream), service).await;
 }
 
-async fn answer(portal: &Portal, network: Network, request: Request<Incoming>, id: &str) -> Reply {
-    if request.uri().path() == "/livez" {
-        return Reply::bytes(StatusCode::OK, "text/plain", b"ok\n".to_vec());
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the slots that an address gets when it asks for all connections.
+    fn fill(limit: &AddressLimit, address: &str) -> Vec<Option<ConnectionSlot>> {
+        (0..MAX_CONNECTIONS).filter_map(|_| limit.enter(address.parse().unwrap()).ok()).collect()
     }
-    let is_broker = request.uri().path().starts_with("/v2/");
-    let answer = async {
-        let caller = gate::admit(&portal.callers, request.headers())?;
-        let call = Call::read(portal, caller, network, request).await?;
-        let answer = if is_broker { broker::answer(&call).await } else { api::answer(&call, id).await };
-        answer.map_err(|failure| call.explained(failure, id))
-    };
-    match answer.await {
-        Ok(reply) => reply,
-        Err(failure) if is_broker => broker::error(&failure),
-        Err(failure) => Reply::problem(&failure, id),
+
+    #[test]
+    fn one_address_cannot_take_all_connections() {
+        let limit = AddressLimit::new();
+        let mut held = fill(&limit, "192.0.2.1");
+        assert_eq!(held.len(), MAX_ANONYMOUS_PER_ADDRESS);
+        assert_eq!(fill(&limit, "192.0.2.2").len(), MAX_ANONYMOUS_PER_ADDRESS);
+
+        held.pop();
+        assert_eq!(fill(&limit, "192.0.2.1").len(), 1);
+    }
+
+    #[test]
+    fn loopback_has_no_limit() {
+        for address in ["127.0.0.1", "::1", "::ffff:127.0.0.1"] {
+            assert_eq!(fill(&AddressLimit::new(), address).len(), MAX_CONNECTIONS, "{address}");
+        }
     }
 }

@@ -30,17 +30,6 @@ const WRITING: &[P] = &[
     P::OutcomeUnknown,
 ];
 
-/// Returns the methods of the path with these segments, or `None` if there is no such path.
-pub fn methods(segments: &[&str]) -> Option<String> {
-    let fits = |path: &str| {
-        let parts: Vec<&str> = path.split('/').skip(2).collect();
-        parts.len() == segments.len()
-            && parts.iter().zip(segments).all(|(part, given)| part == given || *part == "{name}")
-    };
-    let (_, item) = DOCUMENT["paths"].as_object()?.iter().find(|(path, _)| fits(path))?;
-    Some(item.as_object()?.keys().map(|method| method.to_uppercase()).collect::<Vec<_>>().join(", "))
-}
-
 fn list<T: schemars::JsonSchema>(operation: Operation<'_>) -> Operation<'_> {
     operation.problems(READING).problems(&[P::Invalid]).query::<ListQuery>().answers::<Page<T>>(200, "A page.", INDEX)
 }
@@ -63,6 +52,7 @@ fn orders(to: &mut Description) {
     let summary = "Lists the client's orders, without their sealed parts.";
     list::<Order>(to.get("/v1/orders", "listOrders", "orders", summary)).without("month").end();
     creating::<NewOrder, Order>(to.post("/v1/orders", "placeOrder", "orders", "Places an order.")).end();
+
     to.get("/v1/orders/{name}", "getOrder", "orders", "Returns an order with its request and access data.")
         .path::<OrderName>("name", "Name of the order.")
         .problems(READING)
@@ -77,6 +67,7 @@ fn orders(to: &mut Description) {
         "Withdraws an order, or gives notice. The order stays readable.",
     ))
     .end();
+
     for (path, id, tag, summary) in [
         ("release-data", "releaseData", "orders", "Lets the provider delete the retained data now."),
         ("approve", "approveOrder", "providing", "Approves an order or its change."),
@@ -105,6 +96,7 @@ fn orders(to: &mut Description) {
 
 fn describe(to: &mut Description) {
     to.answer::<ProblemDocument>();
+
     let summary = "Lists the services in the catalogue.";
     list::<Service>(to.get("/v1/catalogue", "listServices", "catalogue", summary))
         .without("role")
@@ -116,6 +108,7 @@ fn describe(to: &mut Description) {
         .problems(&[P::NotFound])
         .answers::<Service>(200, "The service.", INDEX)
         .end();
+
     orders(to);
     list::<Statement>(to.get(
         "/v1/statements",
@@ -126,6 +119,7 @@ fn describe(to: &mut Description) {
     .more("With `Accept: text/csv`, the answer has the format FOCUS 1.2, and the header `Link` leads to the next page.")
     .answers_as((200, ""), CSV, json!({"type": "string"}), INDEX)
     .end();
+
     for (plural, kind, one) in [("incidents", "Incident", "an incident"), ("changes", "Change", "a change")] {
         let (path, summary) =
             (format!("/v1/{plural}"), format!("Lists the {plural} of the client's orders and workloads."));
@@ -141,6 +135,7 @@ fn describe(to: &mut Description) {
             .answers::<Ticket>(200, "It is closed.", INDEX)
             .end();
     }
+
     to.get("/v1/openapi.json", "getDescription", "catalogue", "Returns this description.")
         .problems(READING)
         .answers_as((200, "The description."), "application/json", json!({"type": "object"}), &[])
@@ -151,6 +146,7 @@ fn document() -> Value {
     let mut description = Description::default();
     describe(&mut description);
     let mut document = finish(description, &[]);
+
     document["info"]["title"] = json!("Verbund portal");
     document["info"]["summary"] = json!("The catalogue, orders and statements of a federation.");
     document["info"]["description"] = json!(
@@ -165,10 +161,12 @@ fn document() -> Value {
         {"name": "statements", "description": "Usage, costs and availability."},
         {"name": "tickets", "description": "Incidents and changes."},
     ]);
+
     let items = document["paths"].as_object_mut().into_iter().flat_map(|paths| paths.values_mut());
     for operation in items.filter_map(Value::as_object_mut).flat_map(|item| item.values_mut()) {
         operation["security"] = json!([{"client": []}]);
     }
+
     let components = &mut document["components"];
     components["securitySchemes"] = json!({"client": {"type": "http", "scheme": "basic"}});
     for (part, kept) in [("headers", &["Verbund-Index", "Verbund-Request"][..]), ("parameters", &["AcceptLanguage"])] {
@@ -191,11 +189,5 @@ mod tests {
             text.split("\"$ref\":\"#").skip(1).filter_map(|rest| rest.split('"').next()).collect();
         assert!(references.len() > 100);
         assert_eq!(references.iter().find(|to| DOCUMENT.pointer(to).is_none()), None);
-    }
-
-    #[test]
-    fn known_path_has_its_methods() {
-        assert_eq!(methods(&["orders", "melde-db"]).as_deref(), Some("DELETE, GET, PATCH"));
-        assert_eq!(methods(&["orders", "melde-db", "other"]), None);
     }
 }

@@ -1,5 +1,7 @@
 //! Reads services, and lists orders and statements in pages.
 
+use std::sync::Arc;
+
 use http::StatusCode;
 use http::header::LINK;
 use verbund_api::ProblemKind;
@@ -28,13 +30,14 @@ pub struct Listed {
 
 impl Listed {
     /// Reads the page that a request asks for. Of orders and statements, it has only those of the client.
-    pub async fn read(call: &Call<'_>, kind: Kind) -> Result<Self, Failure> {
+    pub async fn read(call: &Call, kind: Kind) -> Result<Self, Failure> {
         let query: ListQuery = call.query()?;
         let limit = query.limit.unwrap_or(MAX_PAGE);
         let bad = |problem| Err(Failure::new(problem).of_kind(ProblemKind::BadQuery));
         if !(1..=MAX_PAGE).contains(&limit) {
             return bad(t!("problem-query-limit", max = MAX_PAGE));
         }
+
         let own = &call.caller.organisation;
         let selector = match (kind, query.role, query.month) {
             (Kind::Order, Some(Party::Provider), None) => format!("status.provider={own}"),
@@ -46,6 +49,7 @@ impl Listed {
             (_, None, None) => String::new(),
             _ => return bad(t!("portal-query-other")),
         };
+
         let after = query.next.as_deref().filter(|next| !next.is_empty());
         // A token that no page has returned still fits the description.
         let read = call.client().page(kind, &selector, limit, after).await.map_err(|failure| match failure.kind() {
@@ -61,27 +65,28 @@ impl Listed {
 }
 
 /// Returns `None` for an entry that portals do not show.
-fn shown(call: &Call<'_>, known: &Known, entry: Entry) -> Option<Service> {
+fn shown(call: &Call, known: &Known, entry: Entry) -> Option<Service> {
     let offer = entry.offer.as_deref().filter(|offer| call.shows(offer) && known.is_offered(&entry))?;
     Some(Service { facts: known.of(&entry, offer), offer: offer.clone(), name: entry.name })
 }
 
-pub async fn services(call: &Call<'_>) -> Result<Reply, Failure> {
+pub async fn services(call: Arc<Call>) -> Result<Reply, Failure> {
     let (listed, known) =
-        (Listed::read(call, Kind::CatalogueEntry).await?, Known::read(&call.portal.mirror, None).await?);
+        (Listed::read(&call, Kind::CatalogueEntry).await?, Known::read(&call.portal.mirror, None).await?);
     let entries = listed.resources.iter().map(from_resource).collect::<Result<Vec<Entry>, _>>()?;
-    Ok(listed.reply(entries.into_iter().filter_map(|entry| shown(call, &known, entry)).collect()))
+    Ok(listed.reply(entries.into_iter().filter_map(|entry| shown(&call, &known, entry)).collect()))
 }
 
-pub async fn service(call: &Call<'_>, name: &CatalogueName) -> Result<Reply, Failure> {
+pub async fn service(call: Arc<Call>) -> Result<Reply, Failure> {
+    let name: CatalogueName = call.name()?;
     let read = call.client().get(Kind::CatalogueEntry, name.as_str()).await?.ok_or_else(not_found)?;
-    let known = Known::read(&call.portal.mirror, Some(name)).await?;
-    let service = shown(call, &known, from_resource(&read.value)?).ok_or_else(not_found)?;
+    let known = Known::read(&call.portal.mirror, Some(&name)).await?;
+    let service = shown(&call, &known, from_resource(&read.value)?).ok_or_else(not_found)?;
     Ok(Reply::json(StatusCode::OK, &service).at(read.index))
 }
 
-pub async fn orders(call: &Call<'_>) -> Result<Reply, Failure> {
-    let (listed, mut items) = (Listed::read(call, Kind::Order).await?, Vec::new());
+pub async fn orders(call: Arc<Call>) -> Result<Reply, Failure> {
+    let (listed, mut items) = (Listed::read(&call, Kind::Order).await?, Vec::new());
     for resource in &listed.resources {
         let found = Found::of(resource)?;
         if call.shows_version(&found.order.entry, Some(&found.order.version)).await {
@@ -91,8 +96,8 @@ pub async fn orders(call: &Call<'_>) -> Result<Reply, Failure> {
     Ok(listed.reply(items))
 }
 
-pub async fn statements(call: &Call<'_>) -> Result<Reply, Failure> {
-    let (listed, now, mut all) = (Listed::read(call, Kind::Statement).await?, now(), Vec::new());
+pub async fn statements(call: Arc<Call>) -> Result<Reply, Failure> {
+    let (listed, now, mut all) = (Listed::read(&call, Kind::Statement).await?, now(), Vec::new());
     for resource in &listed.resources {
         let stored: MonthlyStatement = from_resource(resource)?;
         if call.shows_order(&stored.order).await {

@@ -1,5 +1,7 @@
 //! Lists, opens and closes incidents and changes.
 
+use std::sync::Arc;
+
 use http::StatusCode;
 use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
@@ -22,7 +24,7 @@ pub fn is_visible(mirror: &Mirror, ticket: &Ticket, organisation: &OrgName) -> b
 }
 
 /// Returns a ticket with its reference, if the client may see it.
-async fn shown(call: &Call<'_>, resource: &Resource) -> Result<Option<Ticket>, Failure> {
+async fn shown(call: &Call, resource: &Resource) -> Result<Option<Ticket>, Failure> {
     let ticket = Ticket::of(resource)?;
     if !is_visible(&call.portal.mirror, &ticket, &call.caller.organisation) || !call.shows_order(&ticket.order).await {
         return Ok(None);
@@ -30,38 +32,40 @@ async fn shown(call: &Call<'_>, resource: &Resource) -> Result<Option<Ticket>, F
     with_reference(call, resource, ticket).map(Some)
 }
 
-fn with_reference(call: &Call<'_>, resource: &Resource, mut ticket: Ticket) -> Result<Ticket, Failure> {
+fn with_reference(call: &Call, resource: &Resource, mut ticket: Ticket) -> Result<Ticket, Failure> {
     let own = call.portal.subscriptions.iter().filter(|one| one.caller.name == call.caller.name);
-    let mut references = own.filter_map(|one| one.reference(call.portal, resource).transpose());
+    let mut references = own.filter_map(|one| one.reference(&call.portal, resource).transpose());
     ticket.reference = references.next().transpose()?;
     Ok(ticket)
 }
 
-pub async fn list(call: &Call<'_>, kind: Kind) -> Result<Reply, Failure> {
-    let (listed, mut items) = (Listed::read(call, kind).await?, Vec::new());
+pub async fn list(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
+    let (listed, mut items) = (Listed::read(&call, kind).await?, Vec::new());
     for resource in &listed.resources {
-        items.extend(shown(call, resource).await?);
+        items.extend(shown(&call, resource).await?);
     }
     Ok(listed.reply(items))
 }
 
 /// Shows a ticket that the client has just opened or closed.
-async fn show(call: &Call<'_>, kind: Kind, name: &TicketName, status: StatusCode) -> Result<Reply, Failure> {
+async fn show(call: &Call, kind: Kind, name: &TicketName, status: StatusCode) -> Result<Reply, Failure> {
     let read = call.client().get(kind, name.as_str()).await?.ok_or_else(not_found)?;
     Ok(Reply::json(status, &with_reference(call, &read.value, Ticket::of(&read.value)?)?).at(read.index))
 }
 
-pub async fn open(call: &Call<'_>, kind: Kind) -> Result<Reply, Failure> {
+pub async fn open(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
     let (NewTicket { name, order: workload, text }, client) = (call.json()?, call.client());
     if !call.shows_order(&workload).await {
         return Err(not_found());
     }
+
     if let Some(read) = client.get(kind, name.as_str()).await? {
-        if shown(call, &read.value).await?.is_some_and(|there| (&there.order, &there.text) == (&workload, &text)) {
-            return show(call, kind, &name, StatusCode::OK).await;
+        if shown(&call, &read.value).await?.is_some_and(|there| (&there.order, &there.text) == (&workload, &text)) {
+            return show(&call, kind, &name, StatusCode::OK).await;
         }
         return Err(Failure::new(t!("portal-name-taken", name = name.as_str())).of_kind(ProblemKind::AlreadyExists));
     }
+
     let (about, command) = if kind == Kind::Incident {
         let order = client.named::<ServiceOrder>(Kind::Order, workload.as_str()).await?;
         let customer =
@@ -77,18 +81,19 @@ pub async fn open(call: &Call<'_>, kind: Kind) -> Result<Reply, Failure> {
         )
     };
     client.write(about, command).await?;
-    show(call, kind, &name, StatusCode::CREATED).await
+    show(&call, kind, &name, StatusCode::CREATED).await
 }
 
-pub async fn close(call: &Call<'_>, kind: Kind, name: TicketName) -> Result<Reply, Failure> {
+pub async fn close(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
+    let name: TicketName = call.name()?;
     let review = call.query::<CloseQuery>()?.review.unwrap_or_default();
     let read = call.client().get(kind, name.as_str()).await?.ok_or_else(not_found)?;
-    shown(call, &read.value).await?.ok_or_else(not_found)?;
+    shown(&call, &read.value).await?.ok_or_else(not_found)?;
     let (about, command) = if kind == Kind::Incident {
         (t!("about-close-incident", name = name.as_str()), Command::CloseIncident { name: name.clone() })
     } else {
         (t!("about-close-change", name = name.as_str()), Command::CloseChange { name: name.clone(), review })
     };
     call.client().write(about, command).await?;
-    show(call, kind, &name, StatusCode::OK).await
+    show(&call, kind, &name, StatusCode::OK).await
 }

@@ -131,6 +131,7 @@ impl Order {
     pub fn of(Found { order, version }: Found, keys: Option<&OrderKeys>) -> Self {
         let open = |part| keys?.request(&order, part);
         let time = |millis| Time(utc(millis));
+
         Self {
             request: open(&order.request),
             access: keys.filter(|_| order.serves(verbund_client::now())).and_then(|keys| keys.access(&order)),
@@ -274,6 +275,7 @@ impl From<MonthlyStatement> for Statement {
             cost: line.cost,
             corrects: line.corrects,
         });
+
         Self {
             lines: lines.collect(),
             order: of.order,

@@ -20,7 +20,7 @@ use verbund_texts::t;
 use crate::exchange::{Call, Reply};
 
 /// Returns the id of a service or of its plan: a UUID of version 8, from SHA-256 over the federation's id and the names.
-pub fn id(call: &Call<'_>, entry: &CatalogueName, plan: Option<&PlanName>) -> String {
+pub fn id(call: &Call, entry: &CatalogueName, plan: Option<&PlanName>) -> String {
     let names = format!("{}\n{entry}\n{}", call.client().context().federation, plan.map_or("", PlanName::as_str));
     let mut hash = sha256(names.as_bytes());
     hash.0[6] = hash.0[6] & 0x0f | 0x80;
@@ -35,7 +35,7 @@ fn plans(offer: &Offer) -> impl Iterator<Item = &ServicePlan> {
 }
 
 /// Returns the entries that can be ordered here.
-fn offered(call: &Call<'_>) -> impl Iterator<Item = (Arc<Entry>, Arc<Offer>)> {
+fn offered(call: &Call) -> impl Iterator<Item = (Arc<Entry>, Arc<Offer>)> {
     let (mirror, now) = (&call.portal.mirror, now());
     mirror.typed::<Entry>(Kind::CatalogueEntry).into_iter().filter_map(move |entry| {
         let offer =
@@ -49,12 +49,12 @@ fn unknown(field: &str) -> Failure {
     Failure::new(t!("broker-unknown", field = field)).of_kind(ProblemKind::Malformed)
 }
 
-pub fn check_service(call: &Call<'_>, service: &str, entry: &CatalogueName) -> Result<(), Failure> {
+pub fn check_service(call: &Call, service: &str, entry: &CatalogueName) -> Result<(), Failure> {
     if service == id(call, entry, None) { Ok(()) } else { Err(unknown("service_id")) }
 }
 
 /// Returns the entry, its version and the plan with these ids.
-pub fn find(call: &Call<'_>, service: &str, plan: &str) -> Result<(CatalogueName, OfferVersion, PlanName), Failure> {
+pub fn find(call: &Call, service: &str, plan: &str) -> Result<(CatalogueName, OfferVersion, PlanName), Failure> {
     let (entry, offer) =
         offered(call).find(|(entry, _)| id(call, &entry.name, None) == service).ok_or_else(|| unknown("service_id"))?;
     let plan =
@@ -62,7 +62,7 @@ pub fn find(call: &Call<'_>, service: &str, plan: &str) -> Result<(CatalogueName
     Ok((entry.name.clone(), offer.version.clone(), plan.name.clone()))
 }
 
-pub async fn all(call: &Call<'_>) -> Result<Reply, Failure> {
+pub async fn all(call: &Call) -> Result<Reply, Failure> {
     // The mirror does not notice that the client's key was revoked.
     key::user(call.client()).await?;
     let service = |(entry, offer): (Arc<Entry>, Arc<Offer>)| {
@@ -82,7 +82,7 @@ pub async fn all(call: &Call<'_>) -> Result<Reply, Failure> {
     Ok(Reply::json(StatusCode::OK, &json!({ "services": offered(call).map(service).collect::<Vec<_>>() })))
 }
 
-fn plan(call: &Call<'_>, entry: &CatalogueName, plan: &ServicePlan) -> Value {
+fn plan(call: &Call, entry: &CatalogueName, plan: &ServicePlan) -> Value {
     let mut create = json!(plan.parameters);
     create["$schema"] = json!("http://json-schema.org/draft-04/schema#");
     create["additionalProperties"] = json!(false);

@@ -1,0 +1,140 @@
+//! Checks the login of a request, and passes the request to the handler of its route.
+
+use std::sync::{Arc, LazyLock};
+
+use axum::body::Body;
+use axum::response::{IntoResponse as _, Response};
+use axum::routing::any;
+use axum::{Extension, Router};
+use futures::FutureExt as _;
+use futures::future::RemoteHandle;
+use http::header::ALLOW;
+use http::{Method, Request, StatusCode};
+use hyper::body::Incoming;
+use tower::ServiceExt as _;
+use verbund_api::{ProblemKind, VERBUND_REQUEST, preferred_language};
+use verbund_client::failure::Failure;
+use verbund_model::resource::Network;
+use verbund_texts::{in_language, t};
+
+use crate::exchange::{Call, Reply};
+use crate::{Portal, api, broker, gate};
+
+const BROKER: &str = "/v2/";
+
+static ROUTER: LazyLock<Router> = LazyLock::new(|| {
+    let broker = any(handler(broker::answer));
+    let unknown = handler(|_| async { Err(Failure::new(t!("problem-no-such-path")).of_kind(ProblemKind::NoSuchPath)) });
+    api::routes().route(BROKER, broker.clone()).route("/v2/{*rest}", broker).fallback(unknown)
+});
+
+/// Answers a request in its language. Calls `logged_in` if its name and password are right.
+///
+/// The checks come before the router, so that a stranger cannot learn which paths and methods exist.
+pub async fn answer(
+    portal: &Arc<Portal>,
+    network: Network,
+    request: Request<Incoming>,
+    logged_in: impl FnOnce(),
+) -> Response {
+    let (language, id) = (preferred_language(request.headers()), format!("{:016x}", rand::random::<u64>()));
+    let uri = request.uri().clone();
+
+    let checked = async {
+        if uri.path() == "/livez" {
+            return Ok(Reply::bytes(StatusCode::OK, "text/plain", b"ok\n".to_vec()));
+        }
+        let caller = gate::identify(&portal.callers, request.headers())?;
+        logged_in();
+        caller.check_rate()?;
+
+        let call = Call::read(Arc::clone(portal), caller, network, request, &id).await?;
+        let mut request = Request::new(Body::empty());
+        (*request.method_mut(), *request.uri_mut()) = (call.head.method.clone(), uri.clone());
+        request.extensions_mut().insert(Arc::new(call));
+        Ok::<_, Failure>(route(request, &id).await)
+    };
+
+    let reply = async { checked.await.unwrap_or_else(|failure| refusal(uri.path(), &failure, &id)) };
+    in_language(|| language, reply).await.header(VERBUND_REQUEST, &id).into_response()
+}
+
+/// Runs the handler of a request. Returns a problem document if the path does not have the request's method.
+async fn route(mut request: Request<Body>, id: &str) -> Reply {
+    // axum treats HEAD as GET, but the API has no HEAD. No route has OPTIONS either.
+    if request.method() == Method::HEAD {
+        *request.method_mut() = Method::OPTIONS;
+    }
+    let Ok(response) = ROUTER.clone().oneshot(request).await;
+    let Some(allow) = response.headers().get(ALLOW) else { return Reply(response) };
+
+    let mut methods: Vec<&str> = allow.to_str().unwrap_or_default().split(',').filter(|one| *one != "HEAD").collect();
+    methods.sort_unstable();
+    let failure = Failure::new(t!("problem-method-not-allowed")).of_kind(ProblemKind::MethodNotAllowed);
+    Reply::problem(&failure, id).header(ALLOW, &methods.join(", "))
+}
+
+/// Makes a handler for axum from a function that answers a call or fails.
+///
+/// The function runs as a local task. So it stays on the mirror's thread, and its future need not be `Send`, which those
+/// of the client are not. The task ends when the connection closes.
+pub fn handler<F>(
+    handle: impl Fn(Arc<Call>) -> F + Clone + Send + Sync + 'static,
+) -> impl Fn(Extension<Arc<Call>>) -> RemoteHandle<Reply> + Clone + Send + Sync + 'static
+where
+    F: Future<Output = Result<Reply, Failure>> + 'static,
+{
+    move |Extension(call)| {
+        let (language, answer) = (preferred_language(&call.head.headers), handle(Arc::clone(&call)));
+        let reply = async move {
+            answer.await.unwrap_or_else(|failure| refusal(call.head.uri.path(), &call.explained(failure), &call.id))
+        };
+
+        let (task, reply) = in_language(move || language, reply).remote_handle();
+        tokio::task::spawn_local(task);
+        reply
+    }
+}
+
+/// Returns a failure in the format of the interface to which the path belongs.
+fn refusal(path: &str, failure: &Failure, id: &str) -> Reply {
+    if path.starts_with(BROKER) { broker::error(failure) } else { Reply::problem(failure, id) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the methods that an answer 405 lists, or `None` if the request reaches a handler.
+    async fn allowed(method: Method, path: &str) -> Option<String> {
+        let request = Request::builder().method(method).uri(path).body(Body::empty()).unwrap();
+        let Reply(response) = route(request, "0").await;
+        (response.status() == StatusCode::METHOD_NOT_ALLOWED)
+            .then(|| response.headers()[ALLOW].to_str().unwrap().to_owned())
+    }
+
+    #[tokio::test]
+    async fn each_path_has_exactly_its_described_methods() {
+        for (path, item) in api::DOCUMENT["paths"].as_object().unwrap() {
+            let mut described: Vec<String> = item.as_object().unwrap().keys().map(|one| one.to_uppercase()).collect();
+            described.sort_unstable();
+
+            for method in [Method::PUT, Method::HEAD] {
+                let listed = allowed(method, &path.replace("{name}", "melde-db")).await;
+                assert_eq!(listed, Some(described.join(", ")), "{path}");
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn empty_name_has_the_methods_of_a_name() {
+        assert_eq!(allowed(Method::PUT, "/v1/orders/").await.as_deref(), Some("DELETE, GET, PATCH"));
+    }
+
+    #[tokio::test]
+    async fn broker_and_unknown_paths_list_no_methods() {
+        for path in ["/v2/", "/v2/catalog", "/v1/orders/melde-db/other", "/"] {
+            assert_eq!(allowed(Method::PUT, path).await, None, "{path}");
+        }
+    }
+}
