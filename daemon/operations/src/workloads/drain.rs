@@ -331,8 +331,8 @@ impl<'a> Survey<'a> {
         let placements: Vec<Placement> = read_all(self.client, Kind::Placement).await?;
         let is_here = |one: &Placement| one.copies.iter().any(|copy| copy.cluster == self.cluster.name);
         let names = placements.into_iter().filter(is_here).map(|placement| placement.workload);
-        let names = names.filter(|name| !without.contains(name));
-        let planned = a_few(names, async |name| self.plan(&name, agreed).await).await;
+        let names: Vec<_> = names.filter(|name| !without.contains(name)).collect();
+        let planned = a_few(names, |name| async move { self.plan(&name, agreed).await }).await;
         let mut planned: Vec<Planned> = planned.into_iter().filter_map(Result::transpose).collect::<Result<_, _>>()?;
         planned.sort_by_key(|one| (one.copy.course, Reverse(one.priority), one.copy.workload.clone()));
         Ok(planned.into_iter().map(|one| one.copy).collect())

@@ -116,12 +116,18 @@ struct Assessment<'a> {
 }
 
 impl Assessment<'_> {
-    fn add(&mut self, subject: Subject, state: State, text: impl Fn() -> String + 'static) {
+    fn add(&mut self, subject: Subject, state: State, text: impl Fn() -> String + Send + Sync + 'static) {
         self.checks.push(Check::new(subject, state, text));
     }
 
     /// Adds a gap that `status` reports, too, if `warns` is true.
-    fn warn_if(&mut self, warns: bool, subject: Subject, state: State, text: impl Fn() -> String + 'static) {
+    fn warn_if(
+        &mut self,
+        warns: bool,
+        subject: Subject,
+        state: State,
+        text: impl Fn() -> String + Send + Sync + 'static,
+    ) {
         self.checks.push(Check::new(subject, state, text).warning_if(warns));
     }
 
@@ -309,7 +315,8 @@ impl Assessment<'_> {
     }
 
     fn name(&self, name: &ServedName, standby: &ClusterName) -> Check {
-        let gap = |text: Box<dyn Fn() -> String>| Check::new(Subject::Name, State::Gap, text).warning_if(true);
+        let gap =
+            |text: Box<dyn Fn() -> String + Send + Sync>| Check::new(Subject::Name, State::Gap, text).warning_if(true);
         let (host, ttl) = (name.host.to_string(), name.ttl);
         let Some(zone) = self.facts.zone_of(&name.host) else {
             return gap(Box::new(move || t!("standby-name-no-zone", host = host.as_str())));

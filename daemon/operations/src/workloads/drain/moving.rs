@@ -1,9 +1,9 @@
 //! Carries out moves, a few at a time, and follows each one to its end.
 
-use std::cell::RefCell;
 use std::future::Future;
 use std::pin::pin;
 
+use futures::StreamExt as _;
 use tokio::sync::{Mutex, watch};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
@@ -23,18 +23,9 @@ use crate::workloads::progress::{Goal, each_state, settled};
 const ATTEMPTS: usize = 3;
 
 /// Runs `each` for all items, four at a time. Returns the results in the order in which they arrive.
-pub(super) async fn a_few<T, R>(items: impl IntoIterator<Item = T>, each: impl AsyncFn(T) -> R) -> Vec<R> {
-    let (items, results) = (RefCell::new(items.into_iter()), RefCell::new(Vec::new()));
-    let lane = async || {
-        loop {
-            let next = items.borrow_mut().next();
-            let Some(item) = next else { break };
-            let result = each(item).await;
-            results.borrow_mut().push(result);
-        }
-    };
-    tokio::join!(lane(), lane(), lane(), lane());
-    results.take()
+pub(super) async fn a_few<T, F: Future>(items: impl IntoIterator<Item = T>, each: impl Fn(T) -> F) -> Vec<F::Output> {
+    let all: Vec<F> = items.into_iter().map(each).collect();
+    futures::stream::iter(all).buffer_unordered(4).collect().await
 }
 
 /// Cordons a cluster and moves its copies. Copies that stay have the reason. When `stop` ends, no further move begins,
@@ -45,7 +36,7 @@ pub async fn carry_out(
     drain: Drain,
     agreed: &Agreement,
     stop: impl Future<Output = ()>,
-    tell: &dyn Fn(&Placement),
+    tell: &impl Fn(&Placement),
 ) -> Result<Drain, Failure> {
     let Drain { cluster, cordoned, mut copies } = drain;
     narrowing::put_all_back(client).await?;
@@ -56,9 +47,9 @@ pub async fn carry_out(
     // Adds copies that arrived before the cluster was cordoned.
     let known = copies.iter().map(|copy| copy.workload.clone()).collect();
     copies.extend(survey.copies(&known, agreed).await?);
-    let copies = until(stop, async |stopped| {
+    let copies = until(stop, |stopped| async move {
         let mover = Mover { client, agreed, tell, turn: Mutex::default(), stopped };
-        a_few(copies, async |copy| mover.leave(&survey, copy).await).await
+        a_few(copies, |copy| mover.leave(&survey, copy)).await
     })
     .await;
     Ok(Drain { cluster, cordoned: true, copies })
@@ -71,17 +62,17 @@ pub async fn bring_back(
     workloads: Vec<Known>,
     agreed: &Agreement,
     stop: impl Future<Output = ()>,
-    tell: &dyn Fn(&Placement),
+    tell: &impl Fn(&Placement),
 ) -> Vec<CopyMove> {
-    until(stop, async |stopped| {
+    until(stop, |stopped| async move {
         let mover = Mover { client, agreed, tell, turn: Mutex::default(), stopped };
-        a_few(workloads, async |known| mover.come_back(cluster, &known).await).await
+        a_few(workloads, |known| mover.come_back(cluster, known)).await
     })
     .await
 }
 
 /// Runs `work` to its end, and signals it if `stop` ends first.
-async fn until<R>(stop: impl Future<Output = ()>, work: impl AsyncFnOnce(watch::Receiver<bool>) -> R) -> R {
+async fn until<F: Future>(stop: impl Future<Output = ()>, work: impl FnOnce(watch::Receiver<bool>) -> F) -> F::Output {
     let (sender, stopped) = watch::channel(false);
     let mut work = pin!(work(stopped));
     tokio::select! {
@@ -95,16 +86,16 @@ async fn until<R>(stop: impl Future<Output = ()>, work: impl AsyncFnOnce(watch::
 /// How a move ended.
 type End = Result<(), Obstacle>;
 
-struct Mover<'a> {
+struct Mover<'a, T> {
     client: &'a Client,
     agreed: &'a Agreement,
-    tell: &'a dyn Fn(&Placement),
+    tell: &'a T,
     /// Held while a move is planned and submitted, so that the next plan takes it into account.
     turn: Mutex<()>,
     stopped: watch::Receiver<bool>,
 }
 
-impl Mover<'_> {
+impl<T: Fn(&Placement)> Mover<'_, T> {
     /// Moves a copy away, and returns it with the result.
     async fn leave(&self, survey: &Survey<'_>, copy: CopyMove) -> CopyMove {
         if *self.stopped.borrow() {
@@ -156,10 +147,10 @@ impl Mover<'_> {
         Ok(moved.map(|copy| CopyMove { stays: came_back(), ..copy }))
     }
 
-    async fn come_back(&self, cluster: &ClusterName, known: &Known) -> CopyMove {
+    async fn come_back(&self, cluster: &ClusterName, known: Known) -> CopyMove {
         let mut copy = CopyMove::of(&known.0, CopyRole::Active);
         copy.to = Some(cluster.clone());
-        if let Err(failure) = self.back(cluster, known, &mut copy).await {
+        if let Err(failure) = self.back(cluster, &known, &mut copy).await {
             copy.stays = Some(self.failed(&failure));
         }
         copy

@@ -175,7 +175,7 @@ impl NameReplies {
     }
 }
 
-fn check(state: State, text: impl Fn() -> String + 'static) -> Check {
+fn check(state: State, text: impl Fn() -> String + Send + Sync + 'static) -> Check {
     Check::new(Subject::Name, state, text)
 }
 
