@@ -39,6 +39,7 @@ pub struct Tab {
 #[must_use]
 pub fn render(frame: &Frame, page: &Page) -> String {
     let content = Renderer::new(frame, &page.sections);
+
     let markup = html! {
         (DOCTYPE)
         html lang=(lang().tag()) {

@@ -68,6 +68,7 @@ fn tile(land: &str, x: u32, y: u32, here: &[&SiteOnMap], is_old: bool) -> Markup
         Some(Tone::Bad) => "land bad",
     };
     let names = here.iter().map(|site| site.name.as_str()).collect::<Vec<_>>().join(", ");
+
     let inner = html! {
         g class=(class) {
             @if !names.is_empty() { title { (names) } }
@@ -80,6 +81,7 @@ fn tile(land: &str, x: u32, y: u32, here: &[&SiteOnMap], is_old: bool) -> Markup
             }
         }
     };
+
     match here {
         // Keyboard users reach the site through the table.
         [only] => html! { a href=(only.href) tabindex="-1" { (inner) } },

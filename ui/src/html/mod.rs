@@ -13,7 +13,7 @@ mod times;
 
 pub use frame::{Frame, Tab, render};
 pub use map::{SiteOnMap, SitesOnMap};
-pub use page::{Bar, Block, Cell, Field, Form, Page, Section, Table, Tone};
+pub use page::{Bar, Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
 
 /// The stylesheet. It follows the design tokens of KERN, the design system of the German administration.
 pub const STYLE: &str = include_str!("../../assets/style.css");

@@ -141,13 +141,20 @@ impl From<&str> for Cell {
 pub struct Form {
     /// The path to which it is submitted.
     pub action: String,
-    /// Whether it is a search. Its fields are then in the address, which can be saved and shared.
-    pub asks: bool,
+    pub kind: FormKind,
     pub fields: Vec<Field>,
     /// The text of the button: a verb for the action.
     pub button: String,
-    /// Whether it does something that cannot be undone, or stops something.
-    pub grave: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum FormKind {
+    #[default]
+    Change,
+    /// A change that cannot be undone, or that stops something.
+    Destructive,
+    /// Its fields are in the address, which can be saved and shared.
+    Search,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

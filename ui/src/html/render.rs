@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use maud::{Markup, html};
 use verbund_texts::t;
 
-use crate::html::{Bar, Block, Cell, Field, Form, Frame, Section, Table, Tone, map, times};
+use crate::html::{Bar, Block, Cell, Field, Form, FormKind, Frame, Section, Table, Tone, map, times};
 
 impl Tone {
     const fn class(self) -> &'static str {
@@ -114,6 +114,7 @@ impl<'a> Renderer<'a> {
         if table.rows.is_empty() {
             return html! { p.empty { (table.empty) } };
         }
+
         html! {
             // Wide tables scroll on their own. The script makes those a tab stop with this name.
             div.wide data-name=(t!("page-table", caption = table.caption.as_str())) {
@@ -150,12 +151,13 @@ fn bar(Bar { first, second }: Bar) -> Markup {
 }
 
 fn form(form: &Form, ids: &Ids) -> Markup {
-    let method = if form.asks { "get" } else { "post" };
+    let is_search = form.kind == FormKind::Search;
+    let method = if is_search { "get" } else { "post" };
     let has_file = form.fields.iter().any(|field| matches!(field, Field::File { .. }));
     html! {
-        form method=(method) action=(form.action) enctype=[has_file.then_some("multipart/form-data")] .asks[form.asks] {
-            @for one in &form.fields { (field(one, form.asks, ids)) }
-            button.main.grave[form.grave] type="submit" { (form.button) }
+        form method=(method) action=(form.action) enctype=[has_file.then_some("multipart/form-data")] .asks[is_search] {
+            @for one in &form.fields { (field(one, form.kind, ids)) }
+            button.main.grave[form.kind == FormKind::Destructive] type="submit" { (form.button) }
         }
     }
 }
@@ -178,9 +180,9 @@ impl Ids {
     }
 }
 
-/// Renders a field. Search forms (`asks`) require none of their fields, so that users can search by any of them, or clear the
+/// Renders a field. Search forms require none of their fields, so that users can search by any of them, or clear the
 /// search.
-fn field(field: &Field, asks: bool, ids: &Ids) -> Markup {
+fn field(field: &Field, kind: FormKind, ids: &Ids) -> Markup {
     match field {
         Field::Hidden(name, value) => html! { input type="hidden" name=(name) value=(value); },
         Field::Line { name, label, hint, value, required } => {
@@ -188,7 +190,7 @@ fn field(field: &Field, asks: bool, ids: &Ids) -> Markup {
             html! {
                 div.field {
                     (labelled(&id, label, hint, *required))
-                    input id=(id) type="text" name=(name) value=(value) required[*required && !asks] autocomplete="off" spellcheck="false"
+                    input id=(id) type="text" name=(name) value=(value) required[*required && kind != FormKind::Search] autocomplete="off" spellcheck="false"
                         aria-describedby=[described(&id, hint)];
                 }
             }
@@ -248,7 +250,7 @@ fn field(field: &Field, asks: bool, ids: &Ids) -> Markup {
             html! {
                 div.field {
                     (labelled(&id, label, "", *required))
-                    input id=(id) type="file" name=(name) required[*required && !asks];
+                    input id=(id) type="file" name=(name) required[*required && kind != FormKind::Search];
                 }
             }
         }

@@ -20,6 +20,7 @@ fn all_texts_are_escaped() {
     let secret = Field::Secret { name: "p", label: evil.into(), hint: evil.into() };
     let tick = Field::Tick { name: "t", label: evil.into() };
     let fields = vec![Field::Hidden("h", evil.into()), line, lines, choice, several, secret, tick];
+
     let site = SiteOnMap { name: evil.into(), land: "DE-SH".into(), tone: Tone::Good, href: evil.into() };
     let blocks = vec![
         Block::Text(evil.into()),
@@ -37,9 +38,11 @@ fn all_texts_are_escaped() {
         Block::Form(Form { action: evil.into(), fields, button: evil.into(), ..Form::default() }),
         Block::Details(evil.into(), vec![Block::Text(evil.into())]),
     ];
+
     let frame = Frame { federation: evil.into(), person: evil.into(), path: evil.into(), ..Frame::default() };
     let frame = Frame { source: evil.into(), messages: vec![Block::alert(Tone::Bad, evil)], ..frame };
     let html = render(&frame, &page(blocks));
+
     let count = |wanted: &str| html.matches(wanted).count();
     assert_eq!(count("<script"), 1, "only the script of the page itself is allowed");
     assert_eq!((count("<img"), count("=x onerror")), (0, count("&lt;img src=x onerror")));
@@ -61,14 +64,14 @@ fn frame_marks_language_and_current_tab() {
 /// Otherwise, users could neither search by a single field nor clear the search.
 #[test]
 fn search_form_requires_no_field() {
-    let html = |asks| {
+    let html = |kind| {
         let line =
             Field::Line { name: "q", label: "Suche".into(), hint: String::new(), value: String::new(), required: true };
-        let form = Form { action: "/".into(), asks, fields: vec![line], button: "Finden".into(), ..Form::default() };
+        let form = Form { action: "/".into(), kind, fields: vec![line], button: "Finden".into() };
         render(&Frame::default(), &page(vec![Block::Form(form)]))
     };
-    assert!(!html(true).contains(" required"), "{}", html(true));
-    assert!(html(false).contains(" required"), "control: other forms require their fields");
+    assert!(!html(FormKind::Search).contains(" required"), "{}", html(FormKind::Search));
+    assert!(html(FormKind::Change).contains(" required"), "control: other forms require their fields");
 }
 
 /// Labels and screen readers refer to fields by id.

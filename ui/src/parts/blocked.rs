@@ -51,6 +51,7 @@ pub enum Need {
 pub fn needs(ui: &WebUi, me: &Me, silences: &Silences) -> BTreeMap<(Need, bool), Vec<WorkloadName>> {
     let mut cordoned = ui.live.typed::<Cluster>(Kind::Cluster);
     cordoned.retain(|cluster| cluster.standing == ClusterStanding::Cordoned);
+
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for placement in ui.live.typed::<Placement>(Kind::Placement) {
         let workload = || workload_of(ui, &placement);
@@ -67,6 +68,7 @@ pub fn needs(ui: &WebUi, me: &Me, silences: &Silences) -> BTreeMap<(Need, bool),
                 .filter(|_| placement.target.is_none() && is_mine())
                 .map(|cluster| (Need::Move(cluster.clone()), true)),
         };
+
         if let Some(need) = need {
             all.entry(need).or_default().push(placement.workload.clone());
         }

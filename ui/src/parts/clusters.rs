@@ -29,10 +29,12 @@ pub fn table(ui: &WebUi, wanted: impl Fn(&SiteName) -> bool) -> Table {
             terms::approved(&cluster.spec).into(),
         ]
     };
+
     let mut all = ui.live.typed::<Cluster>(Kind::Cluster);
     all.retain(|cluster| wanted(&cluster.site));
     let mut rows: Vec<Vec<Cell>> = all.iter().map(row).collect();
     rows.sort_by_key(|row| !matches!(row[1].tone, Some(Tone::Bad | Tone::Warning)));
+
     Table {
         caption: t!("page-clusters"),
         head: vec![

@@ -28,6 +28,7 @@ pub fn evidence(ui: &WebUi, about: impl Fn(&EvidenceSubject) -> bool) -> Table {
     let mut all = ui.live.typed::<Evidence>(Kind::Evidence);
     all.retain(|one| about(&one.subject));
     all.sort_by_key(|one| one.valid_until);
+
     let row = |one: &Arc<Evidence>| {
         let name = one.name.to_string();
         vec![
@@ -39,6 +40,7 @@ pub fn evidence(ui: &WebUi, about: impl Fn(&EvidenceSubject) -> bool) -> Table {
             reviews::state(ui, &name),
         ]
     };
+
     Table {
         caption: t!("kind-evidence"),
         head: vec![

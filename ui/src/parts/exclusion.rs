@@ -17,6 +17,7 @@ use crate::parts::{facts, listing, path, section};
 pub fn consequences(impact: &Impact, unchanged: &Unchanged) -> Vec<Section> {
     let (active, standbys): (Vec<Moved>, Vec<_>) = impact.workloads.iter().cloned().partition(|one| one.active);
     let (stopping, moving): (Vec<Moved>, Vec<_>) = active.into_iter().partition(|one| one.waiting.is_some());
+
     let mut blocks = Vec::new();
     if !stopping.is_empty() {
         blocks.push(Block::alert(Tone::Bad, t!("page-impact-stopping", count = stopping.len())));
@@ -26,6 +27,7 @@ pub fn consequences(impact: &Impact, unchanged: &Unchanged) -> Vec<Section> {
         .filter(|one| matches!(one.waiting, Some(Waiting::Fence { .. })) && one.protection == Protection::Confirmation);
     let unconfirmed = unconfirmed.count();
     blocks.extend((unconfirmed > 0).then(|| Block::Text(t!("page-impact-confirm", count = unconfirmed))));
+
     let groups = [
         (t!("page-impact-stop", count = stopping.len()), stopping),
         (t!("page-impact-move", count = moving.len()), moving),
@@ -34,12 +36,14 @@ pub fn consequences(impact: &Impact, unchanged: &Unchanged) -> Vec<Section> {
     for (title, all) in groups.into_iter().filter(|(_, all)| !all.is_empty()) {
         blocks.push(Block::Details(title.clone(), vec![Block::Table(listing(title, directives::workloads(&all)))]));
     }
+
     if !impact.orphaned.is_empty() {
         let links = impact.orphaned.iter().map(|name| Cell::link(name.as_str(), path("/workloads", name.as_str())));
         let title = t!("page-impact-orphaned", count = impact.orphaned.len());
         blocks.push(Block::Details(title, vec![Block::Links(links.collect())]));
     }
     blocks.extend(blocks.is_empty().then(|| Block::Text(t!("page-no-workload-there"))));
+
     vec![
         section("moves", t!("page-workloads"), blocks),
         section("impact", t!("page-impact"), vec![facts(directives::impact_facts(impact, unchanged))]),

@@ -32,6 +32,7 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
         tab(t!("page-waiting"), "/todo", waits),
         tab(t!("page-administration"), "/administration", 0),
     ];
+
     let (mut messages, mut source, mut federation) = (Vec::new(), t!("page-no-source"), String::new());
     if let Some(last) = last {
         let (site, at) = (last.status.site.to_string(), local(last.at));
@@ -45,6 +46,7 @@ pub fn frame(ui: &WebUi, path: &str) -> Frame {
         });
     }
     messages.extend(ui.results.at(path));
+
     let today = local(now()).split(' ').next().unwrap_or_default().to_owned();
     Frame { federation, person: person(ui), tabs, path: path.to_owned(), messages, source, is_old, today }
 }
@@ -82,6 +84,7 @@ fn silent(ui: &WebUi, status: &Status) -> Option<Block> {
     });
     let mut lines: Vec<Cell> = sites.collect();
     let tone = if lines.is_empty() { Tone::Warning } else { Tone::Bad };
+
     let silences = sites::silences(ui);
     for cluster in ui.live.typed::<Cluster>(Kind::Cluster) {
         if let Some(silence @ Silence::AgentSilent { since: Some(_) }) = silences.of_cluster(&cluster.name)
@@ -91,6 +94,7 @@ fn silent(ui: &WebUi, status: &Status) -> Option<Block> {
             lines.push(line(t!("page-cluster", cluster = name), silence).to(path("/clusters", name)));
         }
     }
+
     if let more @ 1.. = lines.len().saturating_sub(SHOWN) {
         lines.splice(SHOWN.., [Cell::link(t!("page-more", count = more), "/sites")]);
     }

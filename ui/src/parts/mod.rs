@@ -17,7 +17,6 @@ pub mod search;
 pub mod sites;
 pub mod standby;
 pub mod status;
-pub mod suspensions;
 pub mod tasks;
 pub mod terms;
 pub mod timeline;

@@ -1,17 +1,15 @@
 //! Coordinators' reviews of evidence, and the causes of changes that operators review.
 
-use verbund_client::failure::Failure;
 use verbund_identity::key_id;
 use verbund_model::KeyId;
 use verbund_model::resource::{EvidenceReview, Verdict, VoterFinding};
 use verbund_model::view::Kind;
-use verbund_operations::members::review::{Reviewed, saying};
+use verbund_operations::members::review::Reviewed;
 use verbund_texts::t;
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, Section, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Section, Tone};
 use crate::parts::{coordinators, decides, line, path};
-use crate::server::input::Input;
 
 fn reviewed(ui: &WebUi, name: &str) -> (Reviewed, Option<std::sync::Arc<EvidenceReview>>) {
     let review = ui.live.one_typed::<EvidenceReview>(Kind::EvidenceReview, name);
@@ -40,15 +38,17 @@ pub fn section(ui: &WebUi, name: &str) -> Section {
         }
         facts.push((t!("page-evidence-review-by"), coordinator(ui, &review.by).into()));
     }
+
     let mut blocks = vec![Block::Text(t!("page-evidence-review-text")), Block::Facts(facts)];
     if decides(ui) {
         let version = ui.live.one(Kind::Evidence, name).map_or(0, |one| one.metadata.resource_version);
-        let form = |says: &str, fields: Vec<Field>, button: String, grave: bool| {
+        let form = |says: &str, fields: Vec<Field>, button: String, kind: FormKind| {
             let hidden = [("says", says.to_owned()), ("version", version.to_string())];
             let hidden = hidden.into_iter().map(|(name, value)| Field::Hidden(name, value));
             let action = path("/evidence", name) + "/review";
-            Block::Form(Form { action, fields: hidden.chain(fields).collect(), button, grave, asks: false })
+            Block::Form(Form { action, fields: hidden.chain(fields).collect(), button, kind })
         };
+
         if reviewed != Reviewed::Accepted {
             let remark = Field::Line {
                 name: "reason",
@@ -57,14 +57,16 @@ pub fn section(ui: &WebUi, name: &str) -> Section {
                 value: String::new(),
                 required: false,
             };
-            blocks.push(form("accepted", vec![remark], t!("page-accept"), false));
+            blocks.push(form("accepted", vec![remark], t!("page-accept"), FormKind::Change));
         }
+
         if reviewed != Reviewed::Rejected {
             let why = line("reason", t!("column-reason"), t!("page-reject-hint"));
             let sure = Field::Tick { name: "sure", label: t!("page-reject-means") };
-            blocks.push(form("rejected", vec![why, sure], t!("page-reject"), true));
+            blocks.push(form("rejected", vec![why, sure], t!("page-reject"), FormKind::Destructive));
         }
     }
+
     crate::parts::section("review", t!("page-evidence-review"), blocks)
 }
 
@@ -79,18 +81,6 @@ pub fn coordinator(ui: &WebUi, by: &KeyId) -> String {
         },
         None => by.0.short(),
     }
-}
-
-/// Accepts or rejects the version of the evidence that the page showed. Returns the path of its page.
-pub async fn review(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
-    let accepted = form.get("says") == "accepted";
-    if !accepted {
-        form.sure()?;
-    }
-    let (version, reason) = (form.get("version").parse()?, form.get("reason").to_owned());
-    ui.write_if(saying(name.parse()?, version, accepted, reason)).await?;
-    ui.live.hurry();
-    Ok(path("/evidence", name))
 }
 
 /// Returns the cause of a change. If it was a verdict, this names the site or cluster.

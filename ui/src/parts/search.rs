@@ -2,7 +2,7 @@
 
 use verbund_texts::t;
 
-use crate::html::{Block, Cell, Field, Form};
+use crate::html::{Block, Cell, Field, Form, FormKind};
 use crate::server::input::Input;
 
 /// The number of rows on a page.
@@ -17,7 +17,7 @@ pub fn field(input: &Input) -> Field {
 /// Returns the form that searches the list at the path `to`.
 pub fn form(to: &str, input: &Input) -> Block {
     let (action, button) = (to.to_owned(), t!("page-find"));
-    Block::Form(Form { action, asks: true, fields: vec![field(input)], button, grave: false })
+    Block::Form(Form { action, kind: FormKind::Search, fields: vec![field(input)], button })
 }
 
 /// Returns the number of rows before those on the page.

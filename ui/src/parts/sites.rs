@@ -50,6 +50,7 @@ pub fn state(ui: &WebUi, status: &Status, site: &SiteStatus, silences: &Silences
     let down = clusters.iter().filter(is_down).count();
     let cordoned = clusters.iter().filter(|cluster| cluster.standing == ClusterStanding::Cordoned).count();
     let silent = site.nodes.iter().filter(|node| !status.answers(node)).count();
+
     match &site.lost {
         _ if !site.standing.is_member() => standing(&serde_json::json!(site.standing)).into(),
         _ if !site.started => Cell::marked(Tone::Warning, t!("page-site-not-started")),
@@ -84,6 +85,7 @@ pub fn table(ui: &WebUi, status: &Status) -> Table {
             }
         }
     }
+
     let (silences, reserved) = (silences(ui), Reserved::read(ui));
     let row = |site: &SiteStatus| {
         let name = site.site.to_string();
@@ -97,6 +99,7 @@ pub fn table(ui: &WebUi, status: &Status) -> Table {
             count.to_string().into(),
         ]
     };
+
     Table {
         caption: t!("page-sites"),
         head: vec![

@@ -8,7 +8,7 @@ use verbund_operations::members::task::whose;
 use verbund_texts::{local, t};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, Table, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Table, Tone};
 use crate::parts::{decides, evidence, line, path};
 
 pub fn due(task: &Task) -> Cell {
@@ -27,6 +27,7 @@ pub fn of_directive(ui: &WebUi, number: u64) -> Vec<Block> {
     let mut all = ui.live.typed::<Task>(Kind::Task);
     all.retain(|task| task.directive == Some(number));
     all.sort_by_key(|task| task.due);
+
     let row = |task: &Arc<Task>| {
         vec![
             Cell::link(task.summary.as_str(), path("/tasks", task.name.as_str())),
@@ -41,12 +42,14 @@ pub fn of_directive(ui: &WebUi, number: u64) -> Vec<Block> {
         rows: all.iter().map(row).collect(),
         empty: t!("page-no-tasks"),
     };
+
     let mut blocks = vec![Block::Table(table)];
     if decides(ui) {
         let members = ui.live.typed::<Organisation>(Kind::Organisation);
         let members = members.iter().filter(|one| one.standing.is_member());
         let mut options = vec![(String::new(), t!("task-coordinators"))];
         options.extend(members.map(|one| (one.name.to_string(), one.display_name.clone())));
+
         let fields = vec![
             Field::Hidden("directive", number.to_string()),
             line("summary", t!("column-summary"), t!("page-task-summary-hint")),
@@ -60,7 +63,7 @@ pub fn of_directive(ui: &WebUi, number: u64) -> Vec<Block> {
             },
         ];
         let (action, button) = ("/tasks".to_owned(), t!("page-task-set"));
-        blocks.push(Block::Form(Form { action, fields, button, grave: false, asks: false }));
+        blocks.push(Block::Form(Form { action, fields, button, kind: FormKind::Change }));
     }
     blocks
 }

@@ -22,10 +22,12 @@ pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
     let is_new = |copy: &&PlacedCopy| copy.role == CopyRole::Active && copy.epoch == placement.epoch;
     let active = placement.copies.iter().find(is_new);
     let moved = active.or(stopping)?.since;
+
     let site = ui.live.one_typed::<Cluster>(Kind::Cluster, left.as_str()).map(|cluster| cluster.site.clone());
     let request = request(ui, placement, moved);
     let began = request.iter().map(|(at, _)| *at).chain(stopping.map(|copy| copy.since)).fold(moved, Millis::min);
     let until = active.map_or(Millis::MAX, |copy| copy.since);
+
     let mut steps = outage(&verdicts(ui), (left, site.as_ref()), (began, until));
     steps.extend(request);
     steps.extend(stopping.map(|copy| (copy.since, t!("page-step-stop", cluster = left.as_str()))));
@@ -35,6 +37,7 @@ pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
         steps.push((arrival.at, t!("page-step-ready", cluster = copy.cluster.as_str())));
     }
     steps.sort_by_key(|(at, _)| *at);
+
     let (begin, end) = (steps.first()?.0, steps.last()?.0);
     let state = match (arrival, &placement.waiting) {
         (Some((arrival, _)), _) if arrival.is_exact => Block::Text(t!("page-move-took", time = duration(end - begin))),
@@ -42,6 +45,7 @@ pub fn show(ui: &WebUi, placement: &Placement) -> Option<Section> {
         (None, Some(waiting)) => Block::alert(Tone::Info, heading(&placing::waiting(waiting))),
         (None, None) => Block::alert(Tone::Info, t!("page-move-under-way")),
     };
+
     let before = std::iter::once(begin).chain(steps.iter().map(|(at, _)| *at));
     let row = |((at, what), before): (&Step, Millis)| {
         let bar = Some(Bar::of(before - begin, at - before, end - begin));
@@ -74,6 +78,7 @@ fn outage(
     (began, until): (Millis, Millis),
 ) -> Vec<Step> {
     let mut steps = Vec::new();
+
     for (time, finding) in verdicts.iter().filter(|(time, _)| *time <= until) {
         match finding {
             VoterFinding::Unreachable { site, .. } if Some(site) == at => {
@@ -90,6 +95,7 @@ fn outage(
             _ => {}
         }
     }
+
     steps
 }
 

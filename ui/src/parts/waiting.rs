@@ -34,9 +34,11 @@ impl ToDo {
         if ui.live.last_status().is_none_or(|last| is_excluded(&last.status)) {
             return Self::default();
         }
+
         let (waiting, mut all) = (Waiting::read(&ui.live).await, Self::default());
         all.add_proposals(ui, &waiting.proposals);
         all.add_blocked(ui);
+
         let kinds = [
             (t!("status-admission"), "/admissions", &waiting.sites),
             (t!("status-exception"), "/exceptions", &waiting.exceptions),
@@ -48,6 +50,7 @@ impl ToDo {
                 all.add(one.mine, Cell::link(what.as_str(), path(page, &one.name)), one.text.clone(), &one.since);
             }
         }
+
         let provides = Me::of(ui).has(UserRole::CloudServiceAnbieter);
         for (_, one) in &waiting.orders {
             all.add(
@@ -57,6 +60,7 @@ impl ToDo {
                 &one.since,
             );
         }
+
         if let Some(one) = &waiting.order_key {
             let link = Cell::link(t!("kind-organisation-keys"), "/orders#key");
             all.add(Me::of(ui).has(UserRole::Administrator), link, heading(&one.text), "-");
@@ -64,6 +68,7 @@ impl ToDo {
         if let Some(text) = ui.live.formats().as_ref().and_then(upgrade::waits) {
             all.add(decides(ui), Cell::link(t!("status-upgrade"), "/coordinators#upgrade"), text, "-");
         }
+
         all.add_reviews(ui);
         Self { waiting, ..all }
     }
@@ -86,6 +91,7 @@ impl ToDo {
                 if one.urgent { Cell::marked(Tone::Bad, t!("page-exclusion")) } else { t!("status-proposal").into() };
             self.add(one.mine, what.to(path("/proposals", &one.name)), one.text.clone(), &one.since);
         }
+
         for ((is_mine, organisation), all) in hand_overs {
             let (first, count) = (all[0].0, all.len());
             let to = if is_mine { "/todo#hand-overs".to_owned() } else { path("/proposals", &first.name) };
@@ -103,6 +109,7 @@ impl ToDo {
         for ((need, is_mine), workloads) in blocked::needs(ui, &Me::of(ui), &silences(ui)) {
             let (first, count) = (workloads[0].as_str(), workloads.len());
             let names = listed(workloads.iter().take(NAMED)) + if count > NAMED { ", …" } else { "" };
+
             let (what, page, text) = match need {
                 Need::Decision => (
                     Cell::marked(Tone::Bad, t!("page-need-decision")),
@@ -120,6 +127,7 @@ impl ToDo {
                     t!("page-need-move-text", count = count, cluster = cluster.as_str()),
                 ),
             };
+
             let placement = ui.live.one(Kind::Placement, first);
             let since = placement.as_ref().map_or("-", |one| &one.metadata.changed);
             self.add(is_mine, what.to(path("/workloads", first) + page), format!("{text}: {names}"), since);

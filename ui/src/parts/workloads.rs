@@ -9,7 +9,7 @@ use verbund_operations::workloads::placing;
 use verbund_texts::{local, t};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, Section, Table, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Section, Table, Tone};
 use crate::parts::me::Me;
 use crate::parts::sites::silences;
 use crate::parts::{blocked, path, section};
@@ -30,6 +30,7 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
             (CopyRole::Standby, CopyPhase::Failed { .. }) => Some(Tone::Warning),
             (CopyRole::Standby, _) => None,
         };
+
         vec![
             Cell::link(cluster.as_str(), path("/clusters", &cluster)),
             site.map_or_else(|| "-".to_owned(), |site| site.to_string()).into(),
@@ -38,12 +39,14 @@ pub fn runs(ui: &WebUi, placement: Option<&Placement>) -> Section {
             local(copy.since).into(),
         ]
     };
+
     let table = Table {
         caption: t!("page-runs"),
         head: vec![t!("column-cluster"), t!("column-site"), t!("column-copy"), t!("column-state"), t!("column-since")],
         rows: placement.iter().flat_map(|placement| &placement.copies).map(row).collect(),
         empty: t!("copy-none"),
     };
+
     let waiting = placement.and_then(|placement| placement.waiting.as_ref());
     let confirmer = match waiting {
         Some(Waiting::Fence { cluster }) => blocked::confirmer(ui, &Me::of(ui), cluster),
@@ -66,7 +69,7 @@ fn confirm_stopped(placement: &Placement) -> Option<Block> {
         Field::Tick { name: "stopped", label: t!("fence-means", workload = workload.as_str(), cluster = at.as_str()) },
     ];
     let (action, button) = (path("/workloads", &workload) + "/stopped", t!("page-it-has-stopped", cluster = at));
-    Some(Block::Form(Form { action, asks: false, fields, button, grave: true }))
+    Some(Block::Form(Form { action, fields, button, kind: FormKind::Destructive }))
 }
 
 /// Shows what a plan changes for each copy.

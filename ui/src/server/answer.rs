@@ -2,25 +2,20 @@
 
 use std::convert::Infallible;
 
+use axum::body::Body;
+use axum::response::{IntoResponse, Response};
 use http::{HeaderName, HeaderValue, StatusCode, header};
-use http_body_util::combinators::UnsyncBoxBody;
-use http_body_util::{BodyExt as _, Full, StreamBody};
-use hyper::Response;
-use hyper::body::{Bytes, Frame};
 use tokio::sync::watch::Receiver;
-
-/// A response body, either complete or streamed.
-pub type Body = UnsyncBoxBody<Bytes, Infallible>;
 
 /// Allows only scripts, styles and images of this server, and no frames around the page.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
                       form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-pub struct Answer(Response<Body>);
+pub struct Answer(Response);
 
 impl Answer {
-    fn new(status: StatusCode, kind: &'static str, body: Body) -> Self {
-        let mut response = Response::new(body);
+    fn new(status: StatusCode, kind: &'static str, body: impl Into<Body>) -> Self {
+        let mut response = Response::new(body.into());
         *response.status_mut() = status;
         let fixed: [(HeaderName, &'static str); 7] = [
             (header::CONTENT_TYPE, kind),
@@ -36,45 +31,41 @@ impl Answer {
         Self(response)
     }
 
-    fn whole(status: StatusCode, kind: &'static str, content: impl Into<Bytes>) -> Self {
-        Self::new(status, kind, Full::new(content.into()).boxed_unsync())
-    }
-
     pub fn html(text: String) -> Self {
-        Self::whole(StatusCode::OK, "text/html; charset=utf-8", text)
+        Self::new(StatusCode::OK, "text/html; charset=utf-8", text)
     }
 
     /// Returns a static file, such as the stylesheet. Browsers may cache it for an hour.
     pub fn asset(kind: &'static str, text: &'static str) -> Self {
-        Self::whole(StatusCode::OK, kind, text).with_header(header::CACHE_CONTROL, "max-age=3600")
+        Self::new(StatusCode::OK, kind, text).with_header(header::CACHE_CONTROL, "max-age=3600")
     }
 
     /// Returns a file to download.
     pub fn file(name: &str, content: Vec<u8>) -> Self {
         // Keeps only characters that need no escaping in the header.
         let safe: String = name.chars().filter(|c| c.is_ascii_alphanumeric() || "-._".contains(*c)).collect();
-        Self::whole(StatusCode::OK, "application/octet-stream", content)
+        Self::new(StatusCode::OK, "application/octet-stream", content)
             .with_header(header::CONTENT_DISPOSITION, &format!("attachment; filename=\"{safe}\""))
     }
 
     pub fn redirect(to: &str) -> Self {
-        Self::whole(StatusCode::SEE_OTHER, "text/plain", "").with_header(header::LOCATION, to)
+        Self::new(StatusCode::SEE_OTHER, "text/plain", "").with_header(header::LOCATION, to)
     }
 
     /// Returns an error status without a page.
     pub fn refused(status: StatusCode) -> Self {
-        Self::whole(status, "text/plain", status.canonical_reason().unwrap_or_default())
+        Self::new(status, "text/plain", status.canonical_reason().unwrap_or_default())
     }
 
     /// Streams an event for each change (server-sent events).
     pub fn changes(changed: Receiver<u64>) -> Self {
-        let frames = futures::stream::unfold(changed, async |mut changed| {
+        let events = futures::stream::unfold(changed, |mut changed| async move {
             // Fails once the server has stopped.
             changed.changed().await.ok()?;
             let version = *changed.borrow_and_update();
-            Some((Ok(Frame::data(Bytes::from(format!("data: {version}\n\n")))), changed))
+            Some((Ok::<_, Infallible>(format!("data: {version}\n\n")), changed))
         });
-        Self::new(StatusCode::OK, "text/event-stream", StreamBody::new(frames).boxed_unsync())
+        Self::new(StatusCode::OK, "text/event-stream", Body::from_stream(events))
     }
 
     #[must_use]
@@ -94,8 +85,10 @@ impl Answer {
         }
         self
     }
+}
 
-    pub fn into_response(self) -> Response<Body> {
+impl IntoResponse for Answer {
+    fn into_response(self) -> Response {
         self.0
     }
 }

@@ -1,13 +1,13 @@
 //! When the newest copy of each workload became ready. The state only says that it is ready.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+use parking_lot::Mutex;
 use verbund_model::resource::{CopyPhase, CopyRole, Millis, Placement};
 use verbund_texts::millis_of;
 
 #[derive(Default)]
-pub struct Arrivals(RefCell<BTreeMap<String, Arrival>>);
+pub struct Arrivals(Mutex<BTreeMap<String, Arrival>>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Arrival {
@@ -24,7 +24,7 @@ impl Arrivals {
         let mut copies = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active && copy.epoch == epoch);
         let at = millis_of(changed).filter(|_| copies.any(|copy| copy.phase == CopyPhase::Ready));
         if let Some(at) = at.filter(|_| self.of(placement).is_none()) {
-            self.0.borrow_mut().insert(name, Arrival { epoch, at, is_exact });
+            self.0.lock().insert(name, Arrival { epoch, at, is_exact });
         }
     }
 
@@ -33,7 +33,7 @@ impl Arrivals {
         let began = placement.copies.iter().find(|copy| copy.epoch == placement.epoch)?.since;
         // A workload that was deleted and created again may repeat an epoch.
         self.0
-            .borrow()
+            .lock()
             .get(placement.workload.as_str())
             .copied()
             .filter(|one| one.epoch == placement.epoch && one.at >= began)

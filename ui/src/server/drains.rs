@@ -1,9 +1,9 @@
 //! Drains of clusters, and the moves back. They run in the background, so that the user can leave the page.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 use verbund_client::failure::Failure;
 use verbund_model::ClusterName;
@@ -14,7 +14,7 @@ use crate::WebUi;
 
 /// The last drain of each cluster.
 #[derive(Default)]
-pub struct Drains(RefCell<BTreeMap<ClusterName, Arc<Job>>>);
+pub struct Drains(Mutex<BTreeMap<ClusterName, Arc<Job>>>);
 
 #[derive(Default)]
 pub struct Job {
@@ -23,38 +23,42 @@ pub struct Job {
     /// Once notified, no further move begins.
     pub stop: Notify,
     /// `None` while it runs.
-    pub ended: RefCell<Option<Result<Vec<CopyMove>, Failure>>>,
+    pub ended: Mutex<Option<Result<Vec<CopyMove>, Failure>>>,
 }
 
 impl Drains {
     pub fn of(&self, cluster: &ClusterName) -> Option<Arc<Job>> {
-        self.0.borrow().get(cluster).cloned()
+        self.0.lock().get(cluster).cloned()
     }
 
     /// Forgets the last result. Fails while copies are being moved.
     pub fn forget(&self, cluster: &ClusterName) -> Result<(), Failure> {
-        if self.of(cluster).is_some_and(|job| job.ended.borrow().is_none()) {
+        if self.of(cluster).is_some_and(|job| job.ended.lock().is_none()) {
             return Err(Failure::new(t!("page-drain-runs", cluster = cluster.to_string())));
         }
-        self.0.borrow_mut().remove(cluster);
+        self.0.lock().remove(cluster);
         Ok(())
     }
 }
 
 impl WebUi {
     /// Starts moving copies. Fails while copies of this cluster are being moved.
-    pub fn start_moving(
+    pub fn start_moving<F>(
         &self,
         cluster: &ClusterName,
         leaving: Option<usize>,
-        work: impl AsyncFnOnce(&Self, &Notify) -> Result<Vec<CopyMove>, Failure> + 'static,
-    ) -> Result<(), Failure> {
+        work: impl FnOnce(Arc<Self>, Arc<Job>) -> F + 'static,
+    ) -> Result<(), Failure>
+    where
+        F: Future<Output = Result<Vec<CopyMove>, Failure>> + 'static,
+    {
         self.drains.forget(cluster)?;
         let job = Arc::new(Job { leaving, ..Job::default() });
-        self.drains.0.borrow_mut().insert(cluster.clone(), Arc::clone(&job));
-        self.spawn(async move |ui| {
-            let ended = work(ui, &job.stop).await;
-            job.ended.replace(Some(ended));
+        self.drains.0.lock().insert(cluster.clone(), Arc::clone(&job));
+
+        self.spawn(|ui| async move {
+            let ended = work(Arc::clone(&ui), Arc::clone(&job)).await;
+            *job.ended.lock() = Some(ended);
             ui.live.changed();
         });
         Ok(())

@@ -1,9 +1,9 @@
 //! The drills that were started from this page. The watch on placements keeps their reports up to date.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use parking_lot::Mutex;
 use verbund_client::from_resource;
 use verbund_model::resource::Placement;
 use verbund_model::view::Resource;
@@ -11,7 +11,7 @@ use verbund_operations::workloads::drill::Report;
 
 /// The last drill of each workload.
 #[derive(Default)]
-pub struct Drills(RefCell<BTreeMap<String, Drill>>);
+pub struct Drills(Mutex<BTreeMap<String, Drill>>);
 
 pub struct Drill {
     /// The observations so far.
@@ -27,7 +27,7 @@ impl Drills {
     /// Starts the report of a drill that began at log index `version`. `now` is the workload's current placement, if known.
     pub fn begin(&self, report: Report, version: u64, now: Option<&Resource>) {
         let name = report.workload.to_string();
-        self.0.borrow_mut().insert(name, Drill { report, runs: true, clock: Instant::now(), version });
+        self.0.lock().insert(name, Drill { report, runs: true, clock: Instant::now(), version });
         if let Some(now) = now {
             self.see(now);
         }
@@ -35,7 +35,7 @@ impl Drills {
 
     /// Adds a state of a placement to the report of the workload's drill, if one is running.
     pub fn see(&self, resource: &Resource) {
-        let mut all = self.0.borrow_mut();
+        let mut all = self.0.lock();
         let Some(drill) = all.get_mut(&resource.metadata.name).filter(|drill| drill.runs) else { return };
         if resource.metadata.resource_version < drill.version {
             return;
@@ -48,6 +48,6 @@ impl Drills {
 
     /// Returns the result of `show` for the workload's drill, if there was one.
     pub fn of<T>(&self, workload: &str, show: impl FnOnce(&Drill) -> T) -> Option<T> {
-        self.0.borrow().get(workload).map(show)
+        self.0.lock().get(workload).map(show)
     }
 }

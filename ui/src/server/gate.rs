@@ -5,9 +5,8 @@
 //! the cookie. Nor do other programs on this machine: browsers send a cookie to all ports of a host name, and no other program
 //! uses this one.
 
-use std::cell::RefCell;
-
 use http::{HeaderMap, StatusCode, header};
+use parking_lot::Mutex;
 use verbund_identity::sha256;
 
 use crate::server::answer::Answer;
@@ -19,27 +18,27 @@ pub struct Gate {
     /// Host and port, as in the `Host` header.
     host: String,
     secret: String,
-    ticket: RefCell<Option<String>>,
+    ticket: Mutex<Option<String>>,
 }
 
 impl Gate {
     pub fn new(port: u16) -> Self {
         let host = format!("desk-{}.localhost:{port}", &random()[..8]);
-        Self { host, secret: random(), ticket: RefCell::new(None) }
+        Self { host, secret: random(), ticket: Mutex::new(None) }
     }
 
     /// Returns an address that admits one browser, once. The previous address becomes invalid.
     pub fn ticket(&self) -> String {
         let ticket = random();
         let address = format!("http://{}/open/{ticket}", self.host);
-        self.ticket.replace(Some(ticket));
+        *self.ticket.lock() = Some(ticket);
         address
     }
 
     /// Admits a browser that has the ticket. A browser that was admitted before is redirected to the overview, whatever its
     /// ticket. Its cookie opens that anyway, so a used ticket is worthless to others.
     pub fn open(&self, ticket: &str, headers: &HeaderMap) -> Option<Answer> {
-        let mut held = self.ticket.borrow_mut();
+        let mut held = self.ticket.lock();
         if !held.as_ref().is_some_and(|held| is_same(held, ticket)) {
             return self.is_known(headers).then(|| Answer::redirect("/"));
         }
@@ -87,6 +86,8 @@ fn is_same(one: &str, other: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use axum::response::IntoResponse as _;
+
     use super::*;
 
     fn headers(pairs: &[(header::HeaderName, &str)]) -> HeaderMap {
@@ -100,6 +101,7 @@ mod tests {
         let ticket = address.rsplit('/').next().unwrap();
         let stranger = HeaderMap::new();
         assert!(gate.open("", &stranger).is_none() && gate.open(&ticket[1..], &stranger).is_none());
+
         let response = gate.open(ticket, &stranger).unwrap().into_response();
         assert!(gate.open(ticket, &stranger).is_none(), "a ticket admits only one browser");
         let cookie = response.headers()[header::SET_COOKIE].to_str().unwrap().to_owned();
@@ -107,18 +109,21 @@ mod tests {
             cookie.contains("HttpOnly") && cookie.contains("SameSite=Strict") && !cookie.contains("Domain"),
             "{cookie}"
         );
+
         let pair = cookie.split(';').next().unwrap();
         assert!(gate.is_known(&headers(&[(header::COOKIE, &format!("other=1; {pair}"))])));
         for wrong in [&pair[..pair.len() - 1], "verbund-desk=", "other=1"] {
             assert!(!gate.is_known(&headers(&[(header::COOKIE, wrong)])), "{wrong}");
         }
         assert!(!gate.is_known(&stranger));
+
         // A second tab of the same browser is redirected, and gets no new cookie.
         let known = headers(&[(header::COOKIE, pair)]);
         let second_tab = gate.open(ticket, &known).unwrap().into_response();
         assert_eq!(second_tab.headers()[header::LOCATION], "/");
         assert!(!second_tab.headers().contains_key(header::SET_COOKIE));
         assert!(gate.open(ticket, &headers(&[(header::COOKIE, "verbund-desk=other")])).is_none());
+
         let second = gate.ticket();
         gate.ticket();
         assert!(

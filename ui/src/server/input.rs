@@ -1,8 +1,7 @@
 //! The fields of submitted forms and of queries.
 
+use axum::body::{Body, Bytes};
 use http::{HeaderMap, header};
-use http_body_util::{BodyExt as _, Limited};
-use hyper::body::{Bytes, Incoming};
 use verbund_client::failure::Failure;
 use verbund_identity::sha256;
 use verbund_model::Hash;
@@ -81,14 +80,15 @@ impl Input {
 }
 
 /// Reads a submitted form, with or without files. Fails if it is too large or malformed.
-pub async fn read(headers: &HeaderMap, body: Incoming) -> Result<Input, Failure> {
+pub async fn read(headers: &HeaderMap, body: Body) -> Result<Input, Failure> {
     let kind = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let bytes = Limited::new(body, MAX_FORM).collect().await;
-    let bytes =
-        bytes.map_err(|_| Failure::new(t!("page-form-large", most = verbund_api::size(MAX_FORM as u64))))?.to_bytes();
+    let bytes = axum::body::to_bytes(body, MAX_FORM).await;
+    let bytes = bytes.map_err(|_| Failure::new(t!("page-form-large", most = verbund_api::size(MAX_FORM as u64))))?;
+
     let Ok(boundary) = multer::parse_boundary(kind) else {
         return Ok(Input(form_urlencoded::parse(&bytes).into_owned().map(Entry::text).collect()));
     };
+
     let whole = futures::stream::once(async move { Ok::<_, std::convert::Infallible>(bytes) });
     let mut parts = multer::Multipart::new(whole, boundary);
     let mut fields = Vec::new();

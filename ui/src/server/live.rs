@@ -1,10 +1,11 @@
 //! The latest known state of the federation. A watch keeps it up to date, so that pages need not wait for a site.
 
-use std::cell::{Cell, RefCell};
 use std::ops::Deref;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 use tokio::sync::{Notify, watch};
 use verbund_api::Status;
@@ -39,15 +40,15 @@ pub struct Live {
     pub drills: Drills,
     pub arrivals: Arrivals,
     resources: Mirror,
-    last_status: RefCell<Option<Arc<LastStatus>>>,
+    last_status: Mutex<Option<Arc<LastStatus>>>,
     /// The latest statuses of the other sites, and when they were requested.
-    others: RefCell<(Millis, Vec<Status>)>,
-    losses: RefCell<Vec<SiteLoss>>,
-    formats: RefCell<Option<Formats>>,
-    update_error: RefCell<Option<String>>,
+    others: Mutex<(Millis, Vec<Status>)>,
+    losses: Mutex<Vec<SiteLoss>>,
+    formats: Mutex<Option<Formats>>,
+    update_error: Mutex<Option<String>>,
     version: watch::Sender<u64>,
     /// Until when pages are updated frequently, because the user waits for something that is not in the log yet.
-    hurried: Cell<Millis>,
+    hurried: AtomicU64,
     /// Another site answers now. The watch has to start again, as it may hang at the old one.
     site_changed: Notify,
 }
@@ -71,7 +72,7 @@ impl Live {
 
     /// Returns the latest status, or `None` if no site has answered yet. If it is outdated, it shows all nodes as disconnected.
     pub fn last_status(&self) -> Option<Arc<LastStatus>> {
-        let last = self.last_status.borrow().clone()?;
+        let last = self.last_status.lock().clone()?;
         let old = now().saturating_sub(last.at);
         if old <= STALE_MS {
             return Some(last);
@@ -81,12 +82,12 @@ impl Live {
 
     /// Returns true if no site has answered for a while, so that everything may be out of date.
     pub fn is_old(&self) -> bool {
-        self.last_status.borrow().as_ref().is_some_and(|last| now().saturating_sub(last.at) > STALE_MS)
+        self.last_status.lock().as_ref().is_some_and(|last| now().saturating_sub(last.at) > STALE_MS)
     }
 
     /// Returns the latest statuses of the other sites.
     pub fn others(&self) -> Vec<Status> {
-        self.others.borrow().1.clone()
+        self.others.lock().1.clone()
     }
 
     /// Returns what a site last reported about itself, and when.
@@ -94,23 +95,23 @@ impl Live {
         if let Some(last) = self.last_status().filter(|last| last.status.site == *site) {
             return Some((last.at, last.status.clone()));
         }
-        let others = self.others.borrow();
+        let others = self.others.lock();
         others.1.iter().find(|status| status.site == *site).map(|status| (others.0, status.clone()))
     }
 
     /// Returns what the loss of each site would mean.
     pub fn losses(&self) -> Vec<SiteLoss> {
-        self.losses.borrow().clone()
+        self.losses.lock().clone()
     }
 
     /// Returns which log formats the nodes support.
     pub fn formats(&self) -> Option<Formats> {
-        self.formats.borrow().clone()
+        self.formats.lock().clone()
     }
 
     /// Returns why the state cannot be updated at the moment.
     pub fn update_error(&self) -> Option<String> {
-        self.update_error.borrow().clone()
+        self.update_error.lock().clone()
     }
 
     /// Waits a moment until a resource has this version, so that the next page does not show it as it was before.
@@ -122,7 +123,7 @@ impl Live {
 
     /// Updates pages frequently for a while.
     pub fn hurry(&self) {
-        self.hurried.set(now() + HURRY_MS);
+        self.hurried.store(now() + HURRY_MS, Ordering::Relaxed);
         self.changed();
     }
 
@@ -136,7 +137,8 @@ impl Live {
         loop {
             tokio::time::sleep(STATUS_INTERVAL / 4).await;
             // A site that hangs causes no error, so only the time shows it.
-            if std::mem::replace(&mut was_old, self.is_old()) != was_old || now() < self.hurried.get() {
+            if std::mem::replace(&mut was_old, self.is_old()) != was_old || now() < self.hurried.load(Ordering::Relaxed)
+            {
                 self.changed();
             }
         }
@@ -171,11 +173,12 @@ impl Live {
                 }
                 Ok(true)
             };
+
             tokio::select! {
                 // Old data is good enough here: pages show its age, and data for decisions is requested again.
                 ended = client.watch_at(Consistency::Stale, &[], None, each) => {
                     if let Err(failure) = ended {
-                        self.update_error.replace(Some(failure.problem().to_owned()));
+                        self.update_error.lock().replace(failure.problem().to_owned());
                     }
                     tokio::time::sleep(STATUS_INTERVAL).await;
                 }
@@ -188,13 +191,14 @@ impl Live {
         loop {
             match client.status_with_delays().await {
                 Ok(status) => {
-                    let before = self.last_status.replace(Some(Arc::new(LastStatus { at: now(), status })));
+                    let before = self.last_status.lock().replace(Arc::new(LastStatus { at: now(), status }));
                     let after = self.last_status();
                     let of = |last: &Option<Arc<LastStatus>>| last.as_ref().map(|last| last.status.site.clone());
                     if before.is_some() && of(&before) != of(&after) {
                         self.site_changed.notify_one();
                     }
-                    let update_error = self.update_error.take();
+
+                    let update_error = self.update_error.lock().take();
                     if update_error.is_some()
                         || before.map(|one| summary(&one.status)) != after.map(|one| summary(&one.status))
                     {
@@ -202,11 +206,12 @@ impl Live {
                     }
                 }
                 Err(failure) => {
-                    if self.update_error.replace(Some(failure.problem().to_owned())).is_none() {
+                    if self.update_error.lock().replace(failure.problem().to_owned()).is_none() {
                         self.changed();
                     }
                 }
             }
+
             tokio::time::sleep(STATUS_INTERVAL).await;
         }
     }
@@ -215,13 +220,15 @@ impl Live {
         loop {
             if let Some(last) = self.last_status() {
                 let others = client.other_statuses(&last.status.site).await;
-                self.others.replace((now(), others));
-                self.formats.replace(client.formats().await.ok());
+                *self.others.lock() = (now(), others);
+                let formats = client.formats().await.ok();
+                *self.formats.lock() = formats;
                 if last.status.quorum.held
                     && let Ok(losses) = client.capacity().await
                 {
-                    self.losses.replace(losses.value);
+                    *self.losses.lock() = losses.value;
                 }
+
                 // Pages also show ages, which have changed in any case.
                 self.changed();
                 tokio::time::sleep(DETAILS_INTERVAL).await;

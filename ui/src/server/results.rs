@@ -1,7 +1,6 @@
 //! Submits changes, and tells their result on the next page.
 
-use std::cell::RefCell;
-
+use parking_lot::Mutex;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, now};
 use verbund_model::resource::Millis;
@@ -18,30 +17,30 @@ const SHOWN_MS: Millis = 20_000;
 /// The result of the last form.
 #[derive(Default)]
 pub struct Results {
-    message: RefCell<Option<Block>>,
+    message: Mutex<Option<Block>>,
     /// The path of the page that shows it, and until when.
-    shown: RefCell<(String, Millis)>,
+    shown: Mutex<(String, Millis)>,
 }
 
 impl Results {
     pub fn clear(&self) {
-        self.message.take();
+        self.message.lock().take();
     }
 
     pub fn tell(&self, tone: Tone, text: String) {
-        self.message.replace(Some(Block::alert(tone, text)));
+        *self.message.lock() = Some(Block::alert(tone, text));
     }
 
     /// Shows the result on the page at this address.
     pub fn show_at(&self, address: &str) {
         let path = address.split('#').next().unwrap_or_default();
-        self.shown.replace((path.to_owned(), now() + SHOWN_MS));
+        *self.shown.lock() = (path.to_owned(), now() + SHOWN_MS);
     }
 
     /// Returns the message for the page at `path`.
     pub fn at(&self, path: &str) -> Option<Block> {
-        let shown = self.shown.borrow();
-        self.message.borrow().clone().filter(|_| shown.0 == path && now() < shown.1)
+        let shown = self.shown.lock();
+        self.message.lock().clone().filter(|_| shown.0 == path && now() < shown.1)
     }
 }
 

@@ -1,0 +1,248 @@
+//! Creating and changing resources with documents: users write or upload them, see what would change, and apply them.
+
+use std::sync::Arc;
+
+use axum::body::Bytes;
+use serde_json::{Value, json};
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_model::catalogue::Offer;
+use verbund_model::resource::Cluster;
+use verbund_model::view::{API_VERSION, Kind, Resource};
+use verbund_operations::documents::document::Origin;
+use verbund_operations::documents::yaml::text as yaml;
+use verbund_operations::services::catalogue;
+use verbund_operations::services::catalogue::Entry;
+use verbund_operations::workloads::apply::{Applied, How, RequestedChanges, SecretsAmong};
+use verbund_operations::workloads::plan::{Changed, Planned, changed, plan_one};
+use verbund_operations::workloads::volumes::Without;
+use verbund_operations::workloads::{apply, moves, placing, volumes};
+use verbund_texts::t;
+
+use crate::WebUi;
+use crate::html::{Block, Cell, Field, Form, Page, Section, Table, Tone};
+use crate::pages::workloads::new_workload;
+use crate::parts::me::Me;
+use crate::parts::{failed, path, section, terms, workloads};
+use crate::server::charts::Charts;
+use crate::server::input::Input;
+
+/// The number of changed fields shown. Others are only counted.
+const SHOWN: usize = 40;
+
+/// Returns the page with the editor, either empty or with the document of a resource.
+pub fn write(ui: &WebUi, input: &Input) -> Result<Page, Failure> {
+    let known = input.get("kind").parse().ok().and_then(|kind| ui.live.one(kind, input.get("name")));
+    let text = if input.has("outline") { Some(outline(ui, input)) } else { known.as_deref().map(document) };
+    let text = text.transpose()?.unwrap_or_default();
+    Ok(Page {
+        title: t!("page-apply"),
+        lead: vec![Block::Text(t!("page-apply-text"))],
+        sections: vec![editor(text)],
+        ..Page::default()
+    })
+}
+
+/// Returns a resource as `apply` takes it: the output of `get`, without the fields that the federation sets.
+fn document(resource: &Resource) -> Result<String, Failure> {
+    let mut value = serde_json::to_value(resource)?;
+    if let Some(fields) = value.as_object_mut() {
+        fields.remove("status");
+    }
+    if let Some(metadata) = value["metadata"].as_object_mut() {
+        metadata.retain(|name, _| name == "name" || name == "resourceVersion");
+    }
+    yaml(&value)
+}
+
+/// Returns the document of a service that can be ordered, with the values of a draft if the address names one.
+fn outline(ui: &WebUi, input: &Input) -> Result<String, Failure> {
+    let draft = ui.live.one_typed::<Entry>(Kind::CatalogueEntry, input.get("name"));
+    let document = catalogue::outline(draft.as_deref());
+    let spec = json!({ "organisation": Me::of(ui).organisation, "schemaVersion": Offer::SCHEMA, "document": document });
+    let metadata = json!({ "name": draft.as_ref().map(|draft| &draft.name) });
+    yaml(&json!({ "apiVersion": API_VERSION, "kind": Kind::CatalogueEntry, "metadata": metadata, "spec": spec }))
+}
+
+fn editor(text: String) -> Section {
+    let fields = vec![
+        Field::Lines { name: "document", label: t!("page-document"), hint: t!("page-document-hint"), value: text },
+        Field::File { name: "file", label: t!("page-or-file"), required: false },
+    ];
+    let form = Form { action: "/apply/look".to_owned(), fields, button: t!("page-look"), ..Form::default() };
+    section("write", t!("page-document"), vec![Block::Form(form)])
+}
+
+/// A document that does not describe a workload: its kind, name and fields.
+type Other = (Kind, String, Value);
+
+/// Returns the uploaded charts that documents name. Fails if a document names any other file: only the command line reads
+/// files of this machine.
+fn charts_of(documents: &[Value], charts: &Charts) -> Result<Vec<(String, Bytes)>, Failure> {
+    let refused = |field: &str| Failure::usage(t!("page-no-files", field = field)).remedy(t!("page-no-files-remedy"));
+    let mut named = Vec::new();
+    for spec in documents.iter().map(|document| &document["spec"]) {
+        if !spec["manifestFiles"].is_null() {
+            return Err(refused("manifestFiles"));
+        }
+        if !spec["chart"].is_null() {
+            let name = spec["chart"]["path"].as_str().unwrap_or_default();
+            named.push((name.to_owned(), charts.get(name).ok_or_else(|| refused("chart"))?));
+        }
+    }
+    Ok(named)
+}
+
+/// Parses the documents of a form, and renders their charts. Fails if one has a mistake.
+async fn read(ui: &WebUi, text: &str) -> Result<(RequestedChanges, Vec<Other>), Failure> {
+    let documents = apply::parse(&t!("page-document"), text)?;
+    let charts = charts_of(&documents, &ui.charts)?;
+    let other = |document: &Value| {
+        let kind = document["kind"].as_str()?.parse().ok().filter(|kind| *kind != Kind::Workload)?;
+        Some((kind, document["metadata"]["name"].as_str()?.to_owned(), document["spec"].clone()))
+    };
+    let others = documents.iter().filter_map(other).collect();
+    let clusters: Vec<Cluster> = ui.live.typed(Kind::Cluster).into_iter().map(Arc::unwrap_or_clone).collect();
+    let prepare = move || {
+        let directory = tempfile::tempdir()?;
+        charts.iter().try_for_each(|(name, chart)| std::fs::write(directory.path().join(name), chart))?;
+        let origin = Origin { directory: directory.path(), organisation: None, clusters: &clusters };
+        RequestedChanges::read(documents.into_iter().map(Into::into).collect(), origin, &mut say)
+    };
+    // Helm may take seconds, and all pages share one thread.
+    let lang = verbund_texts::lang();
+    Ok((tokio::task::spawn_blocking(move || verbund_texts::within(lang, prepare)).await??, others))
+}
+
+/// Shows what applying the documents would change. Plain Kubernetes manifests lead to the form for a new workload.
+pub async fn look(ui: &WebUi, form: &Input) -> Page {
+    let text = Some(form.get("file")).filter(|text| !text.is_empty()).unwrap_or_else(|| form.get("document"));
+    let is_manifest =
+        |one: &Value| one["apiVersion"].as_str().is_some_and(|version| !version.starts_with("verbund.de/"));
+    if apply::parse("", text).is_ok_and(|all| !all.is_empty() && all.iter().all(is_manifest)) {
+        return new_workload::form(ui, &Input::default(), text);
+    }
+    // Keeps the text, so that the user can correct it.
+    preview(ui, text).await.unwrap_or_else(|failure| {
+        let (lead, sections) = (failed(&failure), vec![editor(text.to_owned())]);
+        Page { title: t!("page-apply"), lead, sections, ..Page::default() }
+    })
+}
+
+/// Returns the page with the changes that documents would cause, and the form that applies them.
+pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
+    let (requested, others) = read(ui, text).await?;
+    requested.check(&ui.client).await?;
+
+    let mut sections = Vec::new();
+    let mut fields = vec![Field::Hidden("document", text.to_owned())];
+    let mut empty = false;
+    let mut blocks = Vec::new();
+    for described in requested.workloads() {
+        let planned = plan_one(&ui.client, described, &SecretsAmong::default(), false, &mut say).await?;
+        let without = Without::of(&planned.workload, planned.before.as_ref(), &planned.dry.plan.placement);
+        empty |= without.is_some();
+        blocks.extend(workload(&planned, ui.live.one(Kind::Workload, planned.workload.name.as_str()).is_none()));
+        blocks.extend(without.map(|without| Block::alert(Tone::Warning, without.text())));
+    }
+    for (kind, name, spec) in &others {
+        let before = ui.live.one(*kind, name).map(|resource| resource.spec.clone());
+        blocks.push(Block::Table(differences(format!("{}/{name}", kind.plural()), &changed(before.as_ref(), spec))));
+    }
+
+    if empty {
+        fields.push(Field::Tick { name: "start-empty", label: t!("page-start-empty-all") });
+    }
+    let form = Form { action: "/apply/do".to_owned(), fields, button: t!("page-apply-now"), ..Form::default() };
+    blocks.push(Block::Form(form));
+    sections.push(section("would", t!("page-would-happen"), blocks));
+    sections.push(editor(text.to_owned()));
+    Ok(Page { title: t!("page-apply"), sections, ..Page::default() })
+}
+
+fn differences(name: String, all: &[Changed]) -> Table {
+    let mut rows: Vec<Vec<Cell>> = all.iter().take(SHOWN).map(|one| vec![one.line().into()]).collect();
+    if all.len() > SHOWN {
+        rows.push(vec![t!("page-more", count = all.len() - SHOWN).into()]);
+    }
+    Table { caption: name.clone(), head: vec![name], rows, empty: t!("plan-stays") }
+}
+
+/// Shows what would change for a workload.
+fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
+    let name = planned.workload.name.to_string();
+    let after = &planned.dry.plan.placement;
+    let places = workloads::places(t!("page-runs"), planned.before.as_ref(), after);
+    let waiting = after.waiting.as_ref().map(placing::waiting);
+    let closed = planned.dry.closed.as_ref().map(verbund_errors::refusal);
+    let warnings = waiting.into_iter().chain(closed).chain(moves::lacks_standby(&planned.workload, after));
+    let warnings = warnings.map(|title| Block::alert(Tone::Warning, title));
+    let what = if is_new {
+        terms::of_workload(&planned.workload, None)
+    } else {
+        Block::Table(differences(name, &planned.fields))
+    };
+    [what, Block::Table(places)].into_iter().chain(warnings).collect()
+}
+
+/// Applies the documents and shows the results.
+pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
+    let (requested, _) = read(ui, form.get("document")).await?;
+    requested.check(&ui.client).await?;
+    if !form.has("start-empty") {
+        for described in requested.workloads() {
+            if volumes::applied(&ui.client, described, &SecretsAmong::default()).await?.is_some() {
+                let workload = described.workload.name.to_string();
+                return Err(Failure::new(t!("page-not-agreed", workload = workload)).remedy(t!("page-tick")));
+            }
+        }
+    }
+
+    let all = requested.carry_out(&ui.client, &How::default(), &mut say).await?;
+    ui.live.hurry();
+    let row = |one: &Applied| {
+        let to = if one.kind == Kind::Workload {
+            path("/workloads", &one.name)
+        } else {
+            path(&format!("/resources/{}", one.kind.plural()), &one.name)
+        };
+        let tone = if one.result.is_err() { Tone::Bad } else { Tone::Good };
+        let said = one.result.as_ref().err().map(|failure| failure.problem().to_owned()).unwrap_or_default();
+        let name = Cell::from(one.name.as_str());
+        // A refused resource may not exist, so it gets no link.
+        vec![if one.result.is_ok() { name.to(to) } else { name }, Cell::marked(tone, one.word().1), said.into()]
+    };
+    let table = Table {
+        caption: t!("page-applied"),
+        head: vec![t!("column-name"), t!("column-state"), t!("column-reason")],
+        rows: all.iter().map(row).collect(),
+        empty: t!("page-none"),
+    };
+
+    let mut sections = vec![section("done", t!("page-applied"), vec![Block::Table(table)])];
+    // Keeps the text if something was refused, so that the user can correct it.
+    sections.extend(all.iter().any(|one| one.result.is_err()).then(|| editor(form.get("document").to_owned())));
+    let workloads = all.iter().filter(|one| one.kind == Kind::Workload).filter_map(|one| one.name.parse().ok());
+    let warnings = moves::unfit_standbys(&ui.client, workloads).await.into_iter();
+    let lead = warnings.map(|text| Block::alert(Tone::Warning, text)).collect();
+    Ok(Page { title: t!("page-apply"), lead, sections, ..Page::default() })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn documents_that_refer_to_local_files_are_refused() {
+        let charts = Charts::default();
+        let uploaded = charts.keep(Bytes::from_static(b"chart"));
+        let named = |spec: Value| charts_of(&[json!({ "spec": spec })], &charts);
+        assert!(named(json!({ "manifestFiles": ["/etc/passwd"] })).is_err());
+        for path in ["/srv", "chart.tgz", &format!("../{uploaded}")] {
+            assert!(named(json!({ "chart": { "path": path } })).is_err(), "{path}");
+        }
+        assert_eq!(named(json!({ "chart": { "path": uploaded } })).unwrap().len(), 1);
+    }
+}

@@ -1,0 +1,275 @@
+//! The page of a proposed exclusion, for the coordinators who are to sign it next. It first shows the state and what a signature
+//! would do, then the reason and the consequences, and finally the form.
+
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_identity::{Directive, key_id};
+use verbund_join::counted;
+use verbund_machine::Impact;
+use verbund_model::Hash;
+use verbund_model::resource::{Federation, Order, Proposal};
+use verbund_model::view::Kind;
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::members::directive::outlook::Outlook;
+use verbund_operations::members::directive::{outlook, proposed};
+use verbund_operations::members::{coordinators, directive};
+use verbund_texts::{local, t};
+use verbund_view::directives;
+
+use crate::WebUi;
+use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Table, Tone};
+use crate::parts::{decides, exclusion, facts, heading, path, section};
+use crate::server::input::Input;
+
+/// The state of a proposed directive, as the user sees it.
+enum Standing {
+    /// It is in force and needs no further signatures.
+    InForce,
+    /// It can no longer be signed, for this reason.
+    Void(String),
+    /// The user is not a coordinator.
+    Watched,
+    /// The user has signed it.
+    Signed,
+    /// It should not be signed, for this reason.
+    Blocked(Failure),
+    /// It waits for the user's signature.
+    Open,
+}
+
+/// A proposed directive with what its signers need to know.
+struct Draft<'a> {
+    federation: &'a Federation,
+    proposal: &'a Proposal,
+    directive: Directive,
+    hash: Hash,
+}
+
+impl Draft<'_> {
+    fn act(&self) -> String {
+        directive::act(&self.directive.order)
+    }
+
+    /// Returns the number of missing signatures.
+    fn missing(&self) -> usize {
+        let have = counted(self.federation, &self.proposal.approvals).len();
+        (self.federation.coordinators.threshold as usize).saturating_sub(have)
+    }
+
+    /// Returns a link to the form that prepares the same exclusion again.
+    fn prepare_again(&self) -> Cell {
+        let whom = match &self.directive.order {
+            Order::ExcludeSite { site, .. } => format!("?site={site}"),
+            Order::ExcludeOrganisation { organisation, .. } => format!("?org={organisation}"),
+            Order::Recover(_) => String::new(),
+        };
+        Cell::link(t!("page-prepare-again"), format!("/exclusion{whom}"))
+    }
+}
+
+fn draft<'a>(federation: &'a Federation, proposal: &'a Proposal) -> Result<Draft<'a>, Failure> {
+    let signed = directive::drafted(proposal).ok_or_else(|| Failure::internal("no directive"))?;
+    let (directive, hash) = (directive::parse(signed)?, Directive::hash_of(signed));
+    Ok(Draft { federation, proposal, directive, hash })
+}
+
+pub async fn page(ui: &WebUi, federation: &Federation, proposal: &Proposal) -> Result<Page, Failure> {
+    let draft = draft(federation, proposal)?;
+    let (standing, outlook) = standing(ui, &draft).await;
+
+    let mut what = vec![
+        (t!("column-reason"), draft.directive.order.reason().into()),
+        (t!("column-prepared"), local(draft.directive.issued).into()),
+    ];
+    what.extend(prepared_by(ui, &draft));
+    if let Standing::InForce = standing {
+        what.push((
+            t!("column-standing"),
+            Cell::link(t!("page-who-enforced"), path("/directives", &draft.hash.to_string())),
+        ));
+    }
+
+    let mut sections = vec![
+        section("what", t!("page-why-excluded"), vec![Block::Facts(what)]),
+        section("signatures", t!("page-who-signed"), vec![Block::Table(signatures(ui, &draft, &standing))]),
+    ];
+    sections.extend(outlook.impact.iter().flat_map(|impact| exclusion::consequences(impact, &outlook.unchanged)));
+    sections.push(next(&draft, &standing, &outlook));
+    let exact = directive::drafted(proposal)
+        .map(|signed| facts(directives::facts(&draft.directive, signed, &crate::parts::coordinators::names(ui))));
+    let exact = Block::Details(t!("page-exact"), exact.into_iter().collect());
+    sections.push(section("exact", t!("page-what-is-signed"), vec![exact]));
+
+    let mut lead = vec![summary(&draft, &standing)];
+    let warning = |title| Block::alert(Tone::Warning, title);
+    lead.extend(outlook.warnings.into_iter().map(warning));
+    Ok(Page { title: heading(&draft.act()), lead, sections, ..Page::default() })
+}
+
+/// Returns the state of a directive and, as long as it can be signed, its consequences.
+async fn standing(ui: &WebUi, draft: &Draft<'_>) -> (Standing, Outlook) {
+    let is_old = draft.proposal.coordinator_set_version != draft.federation.coordinators.version;
+    let recorded = ui.live.all(Kind::Directive).await.unwrap_or_default();
+    if draft.proposal.done {
+        return (Standing::InForce, Outlook::default());
+    }
+
+    // This comes first, because it turns away from the site to be excluded.
+    let outlook = outlook::outlook(&ui.client, &draft.directive).await;
+    // Without a quorum, a directive is in force before the log contains it.
+    let held = ui.client.directive(&draft.hash.to_string()).await;
+
+    let standing = if held.is_ok_and(|held| held.is_some()) {
+        return (Standing::InForce, Outlook::default());
+    } else if directive::overtaken(draft.proposal, &recorded).is_some() {
+        Standing::Void(t!("page-overtaken"))
+    } else if is_old {
+        Standing::Void(t!("page-other-coordinators"))
+    } else if !decides(ui) {
+        Standing::Watched
+    } else if draft.proposal.approvals.contains(&ui.key) && draft.missing() > 0 {
+        // If none is missing, the last signer of a sealed exclusion could not submit it. Any signer can do that.
+        Standing::Signed
+    } else if let Some(Err(failure)) = outlook.impact.as_ref().map(|impact| outlook::check(&draft.directive, impact)) {
+        Standing::Blocked(failure)
+    } else {
+        Standing::Open
+    };
+    // Its consequences no longer matter.
+    let outlook = if let Standing::Void(_) = standing { Outlook::default() } else { outlook };
+    (standing, outlook)
+}
+
+/// Returns the alert at the top of the page, which sums up the state.
+fn summary(draft: &Draft<'_>, standing: &Standing) -> Block {
+    let missing = draft.missing();
+    let (tone, title, lines) = match standing {
+        Standing::InForce => {
+            let receipts = Cell::link(t!("page-who-enforced"), path("/directives", &draft.hash.to_string()));
+            (Tone::Good, t!("page-exclusion-holds"), vec![receipts])
+        }
+        Standing::Void(why) => (Tone::Warning, why.clone(), vec![t!("page-void").into(), draft.prepare_again()]),
+        Standing::Watched => (Tone::Info, t!("page-waits-for-coordinators", missing = missing), Vec::new()),
+        Standing::Signed => {
+            (Tone::Info, t!("page-you-signed"), vec![t!("page-still-missing", missing = missing).into()])
+        }
+        Standing::Blocked(failure) => (Tone::Bad, failure.problem().to_owned(), vec![draft.prepare_again()]),
+        Standing::Open => {
+            let then = if missing <= 1 {
+                t!("page-yours-is-last")
+            } else {
+                t!("page-yours-is-not-last", missing = missing - 1)
+            };
+            (Tone::Bad, t!("page-waits-for-you"), vec![then.into()])
+        }
+    };
+    Block::Alert { tone, title, lines }
+}
+
+/// Returns who prepared the directive and how to reach them, so that signers can call if in doubt.
+fn prepared_by(ui: &WebUi, draft: &Draft<'_>) -> Vec<(String, Cell)> {
+    let first = directive::drafted(draft.proposal).and_then(|signed| signed.signatures.first());
+    let Some(first) = first.map(|signature| signature.key).filter(|key| *key != ui.key) else { return Vec::new() };
+    let names = crate::parts::coordinators::names(ui);
+    let number = draft.federation.coordinators.keys.iter().position(|key| key_id(key) == first).map(|at| at + 1);
+    let named = names.get(&first);
+    let who = heading(&coordinators::called(named.map(|named| named.display_name.as_str()), number, &first));
+    let contact = named.map(|named| named.contact.as_str()).filter(|contact| !contact.is_empty());
+    let contact = contact.map_or_else(|| t!("page-reached-nowhere"), str::to_owned);
+    vec![(t!("page-prepared-by"), who.into()), (t!("page-reached-at"), contact.into())]
+}
+
+/// Lists all coordinators, and whether they have signed.
+fn signatures(ui: &WebUi, draft: &Draft<'_>, standing: &Standing) -> Table {
+    let names = crate::parts::coordinators::names(ui);
+    let row = |(number, key): (usize, &verbund_model::PublicKey)| {
+        let key = key_id(key);
+        let who = names.called(number, &key);
+        let who = if key == ui.key { t!("page-that-is-you", who = who) } else { heading(&who) };
+        let has = draft.proposal.approvals.contains(&key);
+        let state = match standing {
+            _ if has => Cell::marked(Tone::Good, t!("page-has-signed")),
+            Standing::InForce => t!("page-not-needed").into(),
+            _ => t!("page-has-not-signed").into(),
+        };
+        let contact = names.get(&key).map_or_else(|| "-".to_owned(), |named| named.contact.clone());
+        vec![who.into(), state, contact.into()]
+    };
+
+    Table {
+        caption: t!("page-who-signed"),
+        head: vec![t!("column-coordinators"), t!("page-state"), t!("page-reached-at")],
+        rows: (1..).zip(&draft.federation.coordinators.keys).map(row).collect(),
+        empty: String::new(),
+    }
+}
+
+/// Shows what the user can do next.
+fn next(draft: &Draft<'_>, standing: &Standing, outlook: &Outlook) -> Section {
+    let action = |verb: &str| format!("/proposals/{}/{verb}", draft.proposal.hash);
+    let overview = || Block::Links(vec![Cell::link(t!("page-overview"), "/")]);
+
+    let blocks = match standing {
+        Standing::InForce => vec![Block::Text(t!("page-nothing-to-sign")), overview()],
+        Standing::Void(_) | Standing::Blocked(_) => {
+            vec![Block::Text(t!("page-prepare-again-text")), Block::Links(vec![draft.prepare_again()])]
+        }
+        Standing::Watched => vec![Block::Text(t!("page-decides-who")), overview()],
+        Standing::Signed => {
+            let (action, button) = (action("withdraw"), t!("page-withdraw-signature"));
+            let withdraw = Form { action, button, ..Form::default() };
+            vec![Block::Text(t!("page-withdraw-signature-text")), Block::Form(withdraw)]
+        }
+        Standing::Open => {
+            let is_last = draft.missing() <= 1;
+            let agreed = if is_known(draft, outlook.impact.as_ref()) {
+                t!("page-sure-to-exclude", what = draft.act())
+            } else {
+                t!("page-sure-though-unknown", what = draft.act())
+            };
+            let mut fields = vec![Field::Tick { name: "sure", label: agreed }];
+            fields.extend(is_last.then(|| Field::Hidden("last", "yes".to_owned())));
+            let button = if is_last { t!("page-sign-and-exclude") } else { t!("page-sign") };
+            let form = Form { action: action("approve"), fields, button, kind: FormKind::Destructive };
+            vec![Block::Form(form), Block::Text(t!("page-in-doubt")), overview()]
+        }
+    };
+    section("sign", t!("page-next"), blocks)
+}
+
+/// Returns true if the page shows the consequences. Recoveries have none to show.
+fn is_known(draft: &Draft<'_>, impact: Option<&Impact>) -> bool {
+    impact.is_some() || draft.directive.order.recovery().is_some()
+}
+
+/// Signs the directive that the page showed. Returns the path of the page to show next.
+pub async fn sign(ui: &WebUi, federation: &Federation, proposal: &Proposal, form: &Input) -> Result<String, Failure> {
+    let draft = draft(federation, proposal)?;
+    let (standing, _) = standing(ui, &draft).await;
+    let here = path("/proposals", &proposal.hash.to_string());
+    match standing {
+        Standing::Open => {}
+        // The user pressed the button twice, or another coordinator was faster. The page shows the new state.
+        Standing::InForce | Standing::Signed | Standing::Void(_) => return Ok(here),
+        Standing::Watched => return Err(Failure::new(t!("page-decides-who"))),
+        Standing::Blocked(failure) => return Err(failure),
+    }
+    form.sure()?;
+    if draft.missing() <= 1 && !form.has("last") {
+        return Err(Failure::new(t!("page-last-by-now")).remedy(t!("page-gone-remedy")));
+    }
+    let in_force = proposed::sign_and_hand_in(&ui.client, federation, proposal, &say).await?;
+    ui.live.hurry();
+    Ok(in_force.map_or(here, |hash| path("/directives", &hash.to_string())))
+}
+
+/// Withdraws the user's signature or approval.
+pub async fn withdraw(ui: &WebUi, hash: &str) -> Result<Page, Failure> {
+    let proposal: Hash = hash.parse()?;
+    let about = t!("about-withdraw-approval", hash = proposal.short());
+    ui.write(about, proposed::withdrawal(&ui.client, proposal).await?).await?;
+    ui.live.hurry();
+    let lead =
+        vec![Block::alert(Tone::Good, t!("page-withdrawn")), Block::Links(vec![Cell::link(t!("page-overview"), "/")])];
+    Ok(Page { title: t!("page-withdraw-signature"), lead, ..Page::default() })
+}

@@ -1,0 +1,61 @@
+//! Tasks: what is to be done by a date, and what was done.
+
+use verbund_client::Change;
+use verbund_client::failure::Failure;
+use verbund_identity::Precondition;
+use verbund_model::resource::Task;
+use verbund_model::view::Kind;
+use verbund_operations::documents::moment::Until;
+use verbund_operations::members::task::{finish, free_name, set, whose};
+use verbund_texts::t;
+
+use crate::WebUi;
+use crate::html::{Block, Form, FormKind, Page};
+use crate::pages::gone;
+use crate::parts::tasks::{due, state};
+use crate::parts::{heading, line, path, section};
+use crate::server::input::Input;
+
+/// Shows a task, with a form to report that it is done.
+pub fn one(ui: &WebUi, name: &str) -> Option<Page> {
+    let task = ui.live.one_typed::<Task>(Kind::Task, name)?;
+    let mut facts = vec![
+        (t!("column-due"), due(&task)),
+        (t!("column-whose"), whose(&task).into()),
+        (t!("column-state"), state(&task)),
+    ];
+    if let Some(number) = task.directive {
+        facts.push((t!("task-follows-from"), t!("task-directive", number = number).into()));
+    }
+    let mut sections = vec![section("what", t!("page-what"), vec![Block::Facts(facts)])];
+    if task.done.is_none() {
+        let what = line("what", t!("page-task-done"), t!("page-task-done-hint"));
+        let (action, button) = (path("/tasks", name) + "/done", t!("page-task-finish"));
+        let form = Form { action, fields: vec![what], button, kind: FormKind::Change };
+        sections.push(section("done", t!("page-task-finish"), vec![Block::Form(form)]));
+    }
+    Some(Page { title: heading(&task.summary), sections, ..Page::default() })
+}
+
+/// Adds a task that follows from a directive. Returns the path of its page.
+pub async fn add(ui: &WebUi, form: &Input) -> Result<String, Failure> {
+    let number: u64 = form.get("directive").parse()?;
+    let name = free_name(number, |name| ui.live.one(Kind::Task, name).is_some());
+    let name = name.ok_or_else(|| Failure::internal("every name is taken"))?;
+    let organisation = Some(form.get("organisation")).filter(|name| !name.is_empty()).map(str::parse).transpose()?;
+    let due: Until = form.get("due").parse().map_err(Failure::usage)?;
+    let summary = form.get("summary").to_owned();
+    let task = Task { name: name.clone(), organisation, summary, due: due.0, directive: Some(number), done: None };
+    // Another user may have taken the name in the meantime.
+    ui.write_if(Change { precondition: Some(Precondition::Absent), ..set(task) }).await?;
+    ui.live.hurry();
+    Ok(path("/tasks", name.as_str()))
+}
+
+/// Marks a task as done. Returns the path of its page.
+pub async fn done(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
+    let resource = ui.live.one(Kind::Task, name).ok_or_else(gone)?;
+    ui.write_if(finish(&resource, form.get("what").to_owned())?).await?;
+    ui.live.hurry();
+    Ok(path("/tasks", name))
+}

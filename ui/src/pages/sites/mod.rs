@@ -1,0 +1,4 @@
+//! Sites and their clusters.
+
+pub mod clusters;
+pub mod site;

@@ -1,0 +1,55 @@
+//! The change under which a workload moved, and its review.
+
+use verbund_client::failure::Failure;
+use verbund_client::from_resource;
+use verbund_model::Command;
+use verbund_model::resource::ChangeTicket;
+use verbund_model::view::Kind;
+use verbund_texts::{local_of, t};
+
+use crate::WebUi;
+use crate::html::{Block, Cell, Field, Form, Page};
+use crate::parts::me::Me;
+use crate::parts::{path, reviews, section};
+use crate::server::input::Input;
+
+/// Shows the change under which a workload moved. Emergency changes stay open until somebody has reviewed them.
+pub fn page(ui: &WebUi, name: &str) -> Result<Option<Page>, Failure> {
+    let Some(resource) = ui.live.one(Kind::Change, name) else { return Ok(None) };
+    let change: ChangeTicket = from_resource(&resource)?;
+
+    let workload = change.workload.to_string();
+    let state = if change.closed { t!("page-change-closed") } else { t!("page-change-open") };
+    let mut rows = vec![
+        (t!("column-workload"), Cell::link(workload.as_str(), path("/workloads", &workload))),
+        (t!("page-what"), reviews::cause(ui, &change.description).into()),
+        (t!("column-created"), local_of(&resource.metadata.created).into()),
+        (t!("column-state"), state.into()),
+    ];
+    if !change.review.is_empty() {
+        rows.push((t!("page-review"), change.review.into()));
+    }
+
+    let mut sections = vec![section("what", t!("page-facts"), vec![Block::Facts(rows)])];
+    if !change.closed && Me::of(ui).runs_workloads_of() == Some(&change.organisation) {
+        let review = Field::Line {
+            name: "review",
+            label: t!("page-review"),
+            hint: t!("page-review-hint"),
+            value: String::new(),
+            required: true,
+        };
+        let action = path("/changes", name) + "/close";
+        let form = Form { action, fields: vec![review], button: t!("page-close-change"), ..Form::default() };
+        sections.push(section("close", t!("page-close-change"), vec![Block::Form(form)]));
+    }
+    Ok(Some(Page { title: name.to_owned(), sections, ..Page::default() }))
+}
+
+/// Closes a change with its review.
+pub async fn close(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failure> {
+    let about = t!("about-close-change", name = name);
+    let review = form.get("review").to_owned();
+    ui.write(about, Command::CloseChange { name: name.parse()?, review }).await?;
+    Ok(format!("/changes/{name}"))
+}

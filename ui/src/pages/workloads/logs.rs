@@ -1,0 +1,114 @@
+//! The latest output of a workload's containers, and the events in its clusters.
+
+use std::collections::BTreeSet;
+
+use verbund_agent_core::{ClusterEvent, LogLine, LogQuery, Question};
+use verbund_api::wire::Answers;
+use verbund_client::failure::Failure;
+use verbund_model::WorkloadName;
+use verbund_operations::workloads::{logs, query};
+use verbund_texts::{naive, t};
+use verbund_view::{clean_line, events};
+
+use crate::WebUi;
+use crate::html::{Block, Cell, Field, Form, FormKind, Page, Tone};
+use crate::pages::Done;
+use crate::parts::{failed, listing, path, search, section};
+use crate::server::input::Input;
+
+/// The number of lines for each container.
+const LINES: u32 = 200;
+/// The names of the filters.
+const FILTERS: [&str; 3] = ["q", "cluster", "container"];
+
+pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure> {
+    let (workload, here): (WorkloadName, _) = (name.parse()?, path("/workloads", name) + "/output");
+    let events = Question::Events(workload.clone());
+    let (wrote, noted) = tokio::join!(ask(ui, &workload), query::ask::<ClusterEvent>(&ui.client, &events, None));
+    let sections = vec![
+        section("wrote", t!("page-output"), or_why(wrote.as_ref().map(|answers| written(answers, input, &here)))),
+        section("noted", t!("page-events"), or_why(noted.as_ref().map(happened))),
+    ];
+    let (follows, filters) = (input.has("follow"), FILTERS.map(|name| (name, input.get(name))));
+    let mut other = form_urlencoded::Serializer::new(String::new());
+    let other = other.extend_pairs(filters).append_pair("follow", if follows { "no" } else { "yes" }).finish();
+    let other = Cell::link(if follows { t!("page-follow-stop") } else { t!("page-follow") }, format!("{here}?{other}"));
+    let lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name)), other])];
+    // Each update asks the agents again, so there are none unless the user follows.
+    Ok(Page { title: t!("page-output-of", workload = name), lead, sections, still: !follows, polls: follows })
+}
+
+/// Returns the lines that pass the filters, as a file.
+pub async fn file(ui: &WebUi, name: &str, input: &Input) -> Result<Done, Failure> {
+    let workload: &WorkloadName = &name.parse()?;
+    let content = text(&ask(ui, workload).await?, input).into_bytes();
+    Ok(Done::File { name: format!("{workload}.log"), content })
+}
+
+async fn ask(ui: &WebUi, workload: &WorkloadName) -> Result<Answers<LogLine>, Failure> {
+    let query =
+        LogQuery { workload: workload.clone(), pod: None, container: None, tail: LINES, since: None, previous: false };
+    query::ask(&ui.client, &Question::Logs(query), None).await
+}
+
+/// Returns the lines that pass the filters, each with its time and source.
+fn text(answers: &Answers<LogLine>, input: &Input) -> String {
+    let wanted = input.get("q").to_lowercase();
+    let passes = |name: &str, value: &str| ["", value].contains(&input.get(name));
+    let mut text = String::new();
+    for (cluster, LogLine { pod, container, time, text: line }) in logs::lines(answers) {
+        if passes("cluster", cluster.as_str())
+            && passes("container", container)
+            && line.to_lowercase().contains(&wanted)
+        {
+            let time = time.map_or_else(|| "-".to_owned(), naive);
+            text += &(clean_line(&format!("{time} {cluster} {pod}/{container}: {line}")) + "\n");
+        }
+    }
+    text
+}
+
+fn written(answers: &Answers<LogLine>, input: &Input, here: &str) -> Vec<Block> {
+    let lines = logs::lines(answers);
+    let choice = |name, label, all: BTreeSet<&str>| {
+        let all = all.into_iter().map(|one| (one.to_owned(), one.to_owned()));
+        let options = [(String::new(), t!("page-any"))].into_iter().chain(all).collect();
+        Field::Choice { name, label, options, value: input.get(name).to_owned() }
+    };
+
+    let fields = vec![
+        search::field(input),
+        choice("cluster", t!("column-cluster"), lines.iter().map(|(cluster, _)| cluster.as_str()).collect()),
+        choice("container", "Container".to_owned(), lines.iter().map(|(_, line)| line.container.as_str()).collect()),
+        Field::Hidden("follow", input.get("follow").to_owned()),
+    ];
+    let filters = Form { action: here.to_owned(), kind: FormKind::Search, fields, button: t!("page-find") };
+    let fields = FILTERS.map(|name| Field::Hidden(name, input.get(name).to_owned())).into();
+    let save = Form { action: here.to_owned(), fields, button: t!("page-save-file"), ..Form::default() };
+
+    let shown = match text(answers, input) {
+        _ if lines.is_empty() => vec![Block::Text(t!("page-no-output"))],
+        text if text.is_empty() => vec![Block::Form(filters), Block::Text(t!("page-nothing-found"))],
+        text => vec![Block::Form(filters), Block::Code(text), Block::Form(save)],
+    };
+    silent(answers).into_iter().chain(shown).collect()
+}
+
+fn happened(answers: &Answers<ClusterEvent>) -> Vec<Block> {
+    let shown = match events::table(answers) {
+        Some(table) => Block::Table(listing(t!("page-events"), table)),
+        None => Block::Text(t!("events-none")),
+    };
+    silent(answers).into_iter().chain([shown]).collect()
+}
+
+/// Shows the error instead of a section. The user may be allowed to see only one of the two.
+fn or_why(blocks: Result<Vec<Block>, &Failure>) -> Vec<Block> {
+    blocks.unwrap_or_else(failed)
+}
+
+/// Lists the copies that did not answer, with the reasons.
+fn silent<T>(answers: &Answers<T>) -> Option<Block> {
+    let lines: Vec<Cell> = answers.copies.iter().filter_map(query::failed).map(Cell::from).collect();
+    (!lines.is_empty()).then(|| Block::Alert { tone: Tone::Warning, title: t!("page-not-everybody"), lines })
+}

@@ -1,0 +1,11 @@
+//! Workloads: where they run, and how to create, move and watch them.
+
+pub mod changes;
+pub mod drain;
+pub mod drills;
+pub mod list;
+pub mod logs;
+pub mod moves;
+pub mod new_workload;
+pub mod secrets;
+pub mod workload;

@@ -1,0 +1,99 @@
+//! Secrets of a workload. They are sealed on this machine for the sites that may run it. Values can be set, but are never shown.
+
+use std::sync::Arc;
+
+use verbund_client::failure::Failure;
+use verbund_client::{from_resource, say};
+use verbund_model::resource::{SealedSecret, Workload};
+use verbund_model::view::Kind;
+use verbund_model::{SecretName, WorkloadName};
+use verbund_operations::resource;
+use verbund_operations::workloads::secret::{SecretToSeal, find, manifests, put, recipients, values};
+use verbund_texts::{listed, t};
+use verbund_view::secrets;
+
+use crate::WebUi;
+use crate::html::{Block, Cell, Field, Form, Page, Table, Tone};
+use crate::parts::{documents, listing, path, section};
+use crate::server::input::Input;
+
+pub async fn page(ui: &WebUi, name: &str) -> Result<Page, Failure> {
+    let workload: WorkloadName = name.parse()?;
+    let mut all = ui.live.typed::<SealedSecret>(Kind::Secret);
+    all.retain(|secret| secret.workload == workload);
+
+    let row = |secret: &Arc<SealedSecret>| {
+        let sealed = &secret.sealed;
+        vec![
+            Cell::from(secret.name.to_string()),
+            listed(&sealed.keys).into(),
+            listed(sealed.recipients.keys()).into(),
+            sealed.revision.to_string().into(),
+        ]
+    };
+    let table = Table {
+        caption: t!("page-secrets"),
+        head: vec![t!("column-secret"), t!("column-keys"), t!("column-recipients"), t!("column-revision")],
+        rows: all.iter().map(row).collect(),
+        empty: t!("page-none"),
+    };
+
+    let to = recipients::resolve(&ui.client, &workload, &[]).await?;
+    let fields = vec![
+        Field::Line {
+            name: "name",
+            label: t!("column-secret"),
+            hint: t!("page-secret-name-hint"),
+            value: String::new(),
+            required: true,
+        },
+        Field::Lines {
+            name: "values",
+            label: t!("page-secret-values"),
+            hint: t!("page-secret-values-hint"),
+            value: String::new(),
+        },
+    ];
+    let action = path("/workloads", name) + "/secrets";
+    let form = Form { action, fields, button: t!("page-seal"), ..Form::default() };
+
+    let sections = vec![
+        section("list", t!("page-secrets"), vec![Block::Table(table)]),
+        section(
+            "set",
+            t!("page-set-secret"),
+            vec![
+                Block::Text(t!("secret-recipients")),
+                Block::Table(listing(t!("column-recipients"), secrets::table(&to))),
+                Block::Form(form),
+            ],
+        ),
+    ];
+
+    let mut lead = vec![Block::Links(vec![Cell::link(name, path("/workloads", name))])];
+    if let Some(described) = ui.live.one_typed::<Workload>(Kind::Workload, name) {
+        let unused = all.iter().filter(|secret| !described.spec.sealed().any(|needed| *needed == secret.name));
+        lead.extend(unused.map(|secret| Block::Alert {
+            tone: Tone::Warning,
+            title: t!("secret-not-named", workload = name, secret = secret.name.to_string()),
+            lines: vec![Cell::link(t!("page-change-this"), documents::editing(Kind::Workload, name))],
+        }));
+    }
+    Ok(Page { title: t!("page-secrets-of", workload = name), lead, sections, ..Page::default() })
+}
+
+/// Seals and saves the values of a form.
+pub async fn set(ui: &WebUi, workload: &str, form: &Input) -> Result<String, Failure> {
+    let workload: &WorkloadName = &workload.parse()?;
+    let resource = ui.live.one(Kind::Workload, workload.as_str());
+    let resource = resource.ok_or_else(|| resource::none(Kind::Workload, workload.as_str()))?;
+    let described: Workload = from_resource(&resource)?;
+    let name: SecretName = form.get("name").parse()?;
+    let values = manifests::as_named(&described, &name, values::of_text(form.get("values"), &mut say)?)?;
+    let old = find(&ui.client, workload, &name).await?;
+    let to = recipients::resolve(&ui.client, workload, &[]).await?;
+    let delegated = old.as_ref().is_some_and(|(_, old)| old.delegated);
+    let to_seal = SecretToSeal { workload: &described, name: &name, values: &values, to: &to, same_values: false };
+    put(&ui.client, &to_seal, delegated, old).await?;
+    Ok(format!("/workloads/{workload}/secrets"))
+}
