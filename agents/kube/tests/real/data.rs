@@ -1,10 +1,8 @@
 //! Special features of workloads from charts. They reach a stable state, and their data survives a move.
 
-use std::time::Duration;
-
 use anyhow::{Result, ensure};
 use verbund_agent_core::{DesiredCopy, DesiredRole};
-use verbund_testbed::Site;
+use verbund_testbed::{Site, until};
 
 use crate::agent::{Agent, PARALLEL, copy};
 use crate::samples::{container, says};
@@ -16,14 +14,11 @@ pub async fn survives_a_move(site: &Site, agent: &Agent) -> Result<()> {
     site.apply(VOLUME).await?;
     let wanted = copy(NAME, PARALLEL, &manifest())?;
     agent.ready(&wanted).await?;
-    // This claim belongs to a custom object, like those that an operator creates.
-    let uid = site.kubectl(&["-n", NAME, "get", "sammlung", "eins", "-o", "jsonpath={.metadata.uid}"]).await?;
-    site.apply(&claim_of(uid.trim())).await?;
+    add_claim(site, "sammlung", "eins").await?;
 
     let gone = DesiredCopy { role: DesiredRole::Gone { deleted: false }, ..wanted.clone() };
     agent.until(&gone, "moved away", |turn| turn.acts == 0 && turn.observed.pods.is_empty()).await?;
-    // Give the garbage collector time to delete them.
-    tokio::time::sleep(Duration::from_secs(3)).await;
+    wait_for_garbage_collector(site).await?;
     let left = claims(site).await?;
     ensure!(CLAIMS.iter().all(|claim| left.contains(claim)), "volumes were deleted with the copy that moved: {left}");
 
@@ -32,10 +27,28 @@ pub async fn survives_a_move(site: &Site, agent: &Agent) -> Result<()> {
     let left = claims(site).await?;
     ensure!(CLAIMS.iter().all(|claim| left.contains(claim)), "the returned copy has lost its volumes: {left}");
 
-    // Control: without the objects that own them, the claims are deleted.
+    // Without the objects that own them, the claims are deleted, and the workload can be removed.
     site.kubectl(&["-n", NAME, "delete", "statefulset/db", "sammlung/eins", "--wait"]).await?;
     agent.remove(&back).await?;
     Ok(())
+}
+
+/// Deletes the owner of a control claim, and waits until that claim is gone. Then the garbage collector has had its
+/// turn at the claims whose owners were deleted earlier. The owner is a custom object, because the collector needs up
+/// to 30 s to discover a new kind.
+async fn wait_for_garbage_collector(site: &Site) -> Result<()> {
+    let owner = format!("apiVersion: example.de/v1\nkind: Sammlung\nmetadata: {{name: control, namespace: {NAME}}}");
+    site.apply(&owner).await?;
+    add_claim(site, "control", "control").await?;
+
+    site.kubectl(&["-n", NAME, "delete", "sammlung/control"]).await?;
+
+    let is_collected = || async {
+        let left = claims(site).await?;
+        ensure!(!left.contains("persistentvolumeclaim/control"), "the claims are {left}");
+        Ok(())
+    };
+    until("deletion of the control claim", is_collected).await.map(drop)
 }
 
 async fn claims(site: &Site) -> Result<String> {
@@ -55,15 +68,21 @@ spec:
   hostPath: {path: /tmp/verbund-akten, type: DirectoryOrCreate}
 ";
 
-fn claim_of(owner: &str) -> String {
+/// Creates a claim that belongs to a custom object, like those that an operator creates.
+async fn add_claim(site: &Site, name: &str, owner: &str) -> Result<()> {
+    let uid = site.kubectl(&["-n", NAME, "get", "sammlung", owner, "-o", "jsonpath={.metadata.uid}"]).await?;
+    site.apply(&claim(name, owner, uid.trim())).await.map(drop)
+}
+
+fn claim(name: &str, owner: &str, uid: &str) -> String {
     format!(
         "
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: sammlung
+  name: {name}
   namespace: {NAME}
-  ownerReferences: [{{apiVersion: example.de/v1, kind: Sammlung, name: eins, uid: {owner}, controller: true}}]
+  ownerReferences: [{{apiVersion: example.de/v1, kind: Sammlung, name: {owner}, uid: {uid}, controller: true}}]
 spec: {{accessModes: [ReadWriteOnce], storageClassName: none, resources: {{requests: {{storage: 1Mi}}}}}}
 "
     )

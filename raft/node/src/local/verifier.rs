@@ -156,6 +156,8 @@ fn help(receiver: &Mutex<Receiver<Vec<bytes::Bytes>>>, verifier: &CachedVerifier
 
 #[cfg(test)]
 mod tests {
+    use std::time::{Duration, Instant};
+
     use super::*;
     use verbund_identity::BatchProof;
     use verbund_model::{Algorithm, KeyId};
@@ -252,16 +254,18 @@ mod tests {
     fn helpers_check_signatures_in_advance() {
         let counters = Arc::new(Counters::default());
         let verifier = Arc::new(CachedVerifier::new(Arc::new(Says(true)), counters.clone()));
-        let (done, finished) = std::sync::mpsc::channel();
-        let done = Mutex::new(done);
-        let extract = move |bytes: &[u8]| {
-            done.lock().unwrap().send(()).unwrap();
-            Some((key(1), envelope(bytes[0], 0)))
-        };
-        let helpers = Helpers::start(&verifier, Arc::new(extract));
+        let helpers = Helpers::start(&verifier, Arc::new(|bytes: &[u8]| Some((key(1), envelope(bytes[0], 0)))));
+
         helpers.ahead((0..40_u8).map(|i| bytes::Bytes::from(vec![i])).collect());
-        for _ in 0..40 {
-            finished.recv_timeout(std::time::Duration::from_secs(20)).unwrap();
+
+        let deadline = Instant::now() + Duration::from_secs(20);
+        while counters.signatures_checked.get() < 40 {
+            assert!(Instant::now() < deadline, "checked {} of 40 signatures", counters.signatures_checked.get());
+            thread::sleep(Duration::from_millis(1));
         }
+
+        // Applying the entries finds every result in the cache.
+        assert!((0..40).all(|i| verifier.verify_envelope(&key(1), &envelope(i, 0))));
+        assert_eq!(counters.signatures_checked.get(), 40);
     }
 }
