@@ -45,15 +45,15 @@ pub(crate) fn digest(template: &Value) -> String {
 
 /// Answers by the digest of the pod template, and the image's name in the manifest. An annotation of the namespace stores them.
 #[derive(Clone, Debug)]
-pub(crate) struct Known<A>(BTreeMap<String, BTreeMap<String, A>>);
+pub(crate) struct StoredAnswers<A>(BTreeMap<String, BTreeMap<String, A>>);
 
-impl<A> Default for Known<A> {
+impl<A> Default for StoredAnswers<A> {
     fn default() -> Self {
         Self(BTreeMap::new())
     }
 }
 
-impl<A: Clone + Serialize + DeserializeOwned> Known<A> {
+impl<A: Clone + Serialize + DeserializeOwned> StoredAnswers<A> {
     /// Reads the annotation. If it cannot be parsed, registries are asked again.
     pub(crate) fn read(annotation: &str) -> Self {
         Self(serde_json::from_str(annotation).unwrap_or_default())

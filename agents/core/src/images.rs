@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use verbund_model::resource::FenceLevel;
 
-use crate::answers::{Answers, ImageQuestion, Known, digest};
+use crate::answers::{Answers, ImageQuestion, StoredAnswers, digest};
 use crate::desired::{DesiredCopy, DesiredRole};
 use crate::facts::Facts;
 use crate::manifest::{self, Cluster};
@@ -49,7 +49,7 @@ struct Need {
 #[derive(Clone, Debug, Default)]
 pub struct ImageNeeds {
     needs: Vec<Need>,
-    kept: Known<ImageConfig>,
+    kept: StoredAnswers<ImageConfig>,
     /// If false, the Secrets that are needed to pull images do not exist yet.
     has_namespace: bool,
 }
@@ -68,7 +68,7 @@ impl ImageNeeds {
         };
         let manifests = manifest::read(copy, cluster).unwrap_or_default();
         let templates = manifests.iter().filter_map(|manifest| pods::template(&manifest.key.kind, &manifest.body));
-        Self { needs: templates.flat_map(needs).collect(), kept: Known::read(&kept), has_namespace }
+        Self { needs: templates.flat_map(needs).collect(), kept: StoredAnswers::read(&kept), has_namespace }
     }
 
     /// Returns the questions to registries.
@@ -81,7 +81,7 @@ impl ImageNeeds {
     /// Combines the stored answers with new ones.
     #[must_use]
     pub fn answered(self, answers: &ImageAnswers) -> Images {
-        let (mut known, mut lacking) = (Known::default(), BTreeMap::new());
+        let (mut known, mut lacking) = (StoredAnswers::default(), BTreeMap::new());
         for need in &self.needs {
             let image = &need.question.image;
             // If the registry fails, the answer about the same image in an earlier template is used.
@@ -122,10 +122,10 @@ fn needs(template: &Value) -> Vec<Need> {
 /// The start commands of a copy's images.
 #[derive(Clone, Debug, Default)]
 pub struct Images {
-    known: Known<ImageConfig>,
+    known: StoredAnswers<ImageConfig>,
     /// The images whose command is unknown, each with the reason.
     lacking: BTreeMap<String, String>,
-    kept: Known<ImageConfig>,
+    kept: StoredAnswers<ImageConfig>,
 }
 
 impl Images {

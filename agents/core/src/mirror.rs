@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 use verbund_model::resource::ApiKind;
 
-use crate::answers::{Answers, ImageQuestion, Known, digest};
+use crate::answers::{Answers, ImageQuestion, StoredAnswers, digest};
 use crate::desired::{DesiredCopy, DesiredRole};
 use crate::facts::Facts;
 use crate::manifest::{self, Cluster, Manifest};
@@ -33,7 +33,7 @@ struct Need {
 #[derive(Clone, Debug, Default)]
 pub struct MirrorNeeds {
     needs: Vec<Need>,
-    kept: Known<String>,
+    kept: StoredAnswers<String>,
     stands_by: bool,
     copies: bool,
 }
@@ -52,7 +52,7 @@ impl MirrorNeeds {
         }
         Self {
             needs: manifest::read(copy, cluster).unwrap_or_default().into_iter().flat_map(needs).collect(),
-            kept: Known::read(&kept),
+            kept: StoredAnswers::read(&kept),
             stands_by: copy.role == DesiredRole::Standby,
             copies,
         }
@@ -181,12 +181,12 @@ fn search(value: &mut Value, found: &mut impl FnMut(&mut String)) {
 /// The references to a copy's images.
 #[derive(Clone, Debug, Default)]
 pub struct Mirror {
-    known: Known<String>,
+    known: StoredAnswers<String>,
     /// The images that could not be copied, each with the reason. The copy uses their names in the manifest.
     lacking: BTreeMap<String, String>,
     /// The images that are being copied.
     pending: BTreeSet<String>,
-    kept: Known<String>,
+    kept: StoredAnswers<String>,
 }
 
 impl Mirror {

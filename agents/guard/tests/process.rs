@@ -9,7 +9,7 @@ mod guarded;
 
 use std::time::Duration;
 
-use desk::{FakeGuardDesk, Says};
+use desk::{FakeAgent, Says};
 use guarded::{Guarded, beat, wait_until};
 
 /// A program that appends a line (a beat) to its file at short intervals until it is stopped.
@@ -17,7 +17,7 @@ const BEATS: &str = "while :; do beat; sleep 0.03; done";
 
 #[test]
 fn never_starts_without_a_grant() {
-    let desk = FakeGuardDesk::start(Says::NoLease);
+    let desk = FakeAgent::start(Says::NoLease);
     let mut guarded = Guarded::start(&desk, "true", 1_000, BEATS);
     wait_until("ten questions", || desk.asked() >= 10);
     assert_eq!(guarded.beats(), 0, "the program was started without a lease");
@@ -29,12 +29,12 @@ fn never_starts_without_a_grant() {
 
 #[test]
 fn never_starts_without_an_answer_signed_by_the_agent() {
-    let silent = FakeGuardDesk::start(Says::Nothing);
+    let silent = FakeAgent::start(Says::Nothing);
     let mut alone = Guarded::start(&silent, "true", 1_000, BEATS);
     wait_until("ten questions", || silent.asked() >= 10);
     assert!(alone.runs() && alone.beats() == 0);
 
-    let stranger = FakeGuardDesk::start(Says::Grant(60_000));
+    let stranger = FakeAgent::start(Says::Grant(60_000));
     stranger.sign_with(9);
     let mut deceived = Guarded::start(&stranger, "true", 1_000, BEATS);
     wait_until("ten questions", || stranger.asked() >= 10);
@@ -45,7 +45,7 @@ fn never_starts_without_an_answer_signed_by_the_agent() {
 
 #[test]
 fn stops_the_program_before_the_last_grant_ends() {
-    let desk = FakeGuardDesk::start(Says::Grant(4_000));
+    let desk = FakeAgent::start(Says::Grant(4_000));
     let mut guarded = Guarded::start(&desk, "true", 2_500, BEATS);
     wait_until("beats", || guarded.beats() > 3);
     desk.say(Says::Nothing);
@@ -60,7 +60,7 @@ fn stops_the_program_before_the_last_grant_ends() {
 
 #[test]
 fn unguarded_program_keeps_running_without_a_lease() {
-    let desk = FakeGuardDesk::start(Says::Grant(600));
+    let desk = FakeAgent::start(Says::Grant(600));
     let mut bare = Guarded::bare(BEATS);
     wait_until("beats", || bare.beats() > 3);
     desk.say(Says::Nothing);
@@ -71,7 +71,7 @@ fn unguarded_program_keeps_running_without_a_lease() {
 
 #[test]
 fn kills_a_program_that_ignores_sigterm() {
-    let desk = FakeGuardDesk::start(Says::Grant(4_000));
+    let desk = FakeAgent::start(Says::Grant(4_000));
     // The program and a background process ignore SIGTERM.
     let deaf = format!("trap '' TERM; ({BEATS}) & {BEATS}");
     let mut guarded = Guarded::start(&desk, "true", 2_500, &deaf);
@@ -95,7 +95,7 @@ fn stops_the_program_with_the_configured_signal() {
             trap last INT; trap \"\" TERM; {BEATS}'"
     );
     for (signal, ends_well) in [("SIGINT", true), ("SIGTERM", false)] {
-        let desk = FakeGuardDesk::start(Says::Grant(600_000));
+        let desk = FakeAgent::start(Says::Grant(600_000));
         let mut guarded = Guarded::with(&desk, ("VERBUND_STOP_SIGNAL", signal), 2_500, &program);
         wait_until("beats", || guarded.beats() > 3);
         desk.say(Says::NotHere);
@@ -109,12 +109,12 @@ fn termination_log_names_the_missing_lease() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("termination-log");
     let told = || std::fs::read_to_string(&file).unwrap();
-    let start = |desk: &FakeGuardDesk, program: &str| {
+    let start = |desk: &FakeAgent, program: &str| {
         std::fs::write(&file, "").unwrap();
         Guarded::with(desk, ("VERBUND_TERMINATION_LOG", file.to_str().unwrap()), 1_000, program)
     };
     // If a program ends by itself, there is no message, even if it uses the same exit code.
-    let desk = FakeGuardDesk::start(Says::Grant(600_000));
+    let desk = FakeAgent::start(Says::Grant(600_000));
     assert_eq!((start(&desk, "exit 75").code(), told().as_str()), (Some(75), ""));
 
     let mut guarded = start(&desk, BEATS);
@@ -124,7 +124,7 @@ fn termination_log_names_the_missing_lease() {
     assert_eq!(told().trim_end(), verbund_guard::NO_LEASE_MESSAGE);
 
     // A probe fails while the guard waits, and the kubelet stops the container.
-    let waiting = FakeGuardDesk::start(Says::NoLease);
+    let waiting = FakeAgent::start(Says::NoLease);
     let mut never = start(&waiting, BEATS);
     wait_until("questions", || waiting.asked() > 1);
     never.signal(nix::sys::signal::Signal::SIGTERM);
@@ -134,7 +134,7 @@ fn termination_log_names_the_missing_lease() {
 
 #[test]
 fn stops_at_once_when_the_epoch_is_not_active() {
-    let desk = FakeGuardDesk::start(Says::Grant(600_000));
+    let desk = FakeAgent::start(Says::Grant(600_000));
     let mut guarded = Guarded::start(&desk, "true", 1_000, BEATS);
     wait_until("beats", || guarded.beats() > 3);
     desk.say(Says::NotHere);
@@ -143,7 +143,7 @@ fn stops_at_once_when_the_epoch_is_not_active() {
 
 #[test]
 fn renewed_grants_keep_the_program_running() {
-    let desk = FakeGuardDesk::start(Says::Grant(3_000));
+    let desk = FakeAgent::start(Says::Grant(3_000));
     let mut guarded = Guarded::start(&desk, "true", 500, BEATS);
     wait_until("beats", || guarded.beats() > 0);
     let first_end = desk.last_grant_ends();
@@ -156,7 +156,7 @@ fn renewed_grants_keep_the_program_running() {
 /// An agent that takes over has little time until the lease ends.
 #[test]
 fn asks_more_often_while_no_grant_arrives() {
-    let desk = FakeGuardDesk::start(Says::Grant(60_000));
+    let desk = FakeAgent::start(Says::Grant(60_000));
     let mut guarded = Guarded::asking_each(3_000, &desk, "true", 1_000, BEATS);
     wait_until("beats", || guarded.beats() > 3);
     for says in [Says::Nothing, Says::NoLease] {
@@ -172,7 +172,7 @@ fn asks_more_often_while_no_grant_arrives() {
 
 #[test]
 fn forwards_signals_and_exit_codes() {
-    let desk = FakeGuardDesk::start(Says::Grant(60_000));
+    let desk = FakeAgent::start(Says::Grant(60_000));
     let program = format!("trap 'exit 7' TERM; {BEATS}");
     let mut guarded = Guarded::start(&desk, "true", 1_000, &program);
     wait_until("beats", || guarded.beats() > 0);
@@ -182,7 +182,7 @@ fn forwards_signals_and_exit_codes() {
     let mut short = Guarded::start(&desk, "true", 1_000, "exit 3");
     assert_eq!(short.code(), Some(3));
 
-    let waiting = FakeGuardDesk::start(Says::NoLease);
+    let waiting = FakeAgent::start(Says::NoLease);
     let mut never = Guarded::start(&waiting, "true", 1_000, BEATS);
     wait_until("questions", || waiting.asked() > 1);
     never.signal(nix::sys::signal::Signal::SIGTERM);
@@ -191,14 +191,14 @@ fn forwards_signals_and_exit_codes() {
 
 #[test]
 fn program_starts_with_no_blocked_signals() {
-    let desk = FakeGuardDesk::start(Says::Grant(60_000));
+    let desk = FakeAgent::start(Says::Grant(60_000));
     let program = "grep -q '^SigBlk:.0*$' /proc/self/status && exit 5; exit 6";
     assert_eq!(Guarded::start(&desk, "true", 1_000, program).code(), Some(5));
 }
 
 #[test]
 fn refuses_to_run_unless_it_is_process_1() {
-    let desk = FakeGuardDesk::start(Says::Grant(60_000));
+    let desk = FakeAgent::start(Says::Grant(60_000));
     let mut guarded = Guarded::start(&desk, "false", 1_000, BEATS);
     assert_eq!(guarded.code(), Some(1));
     assert_eq!(guarded.beats(), 0);
@@ -211,7 +211,7 @@ fn process_1_kills_detached_processes() {
         eprintln!("skipped: this user may make no process namespaces (unshare --user --pid)");
         return;
     }
-    let desk = FakeGuardDesk::start(Says::Grant(4_000));
+    let desk = FakeAgent::start(Says::Grant(4_000));
     let escapes = format!("setsid sh -c 'trap \"\" TERM; {BEATS}' & sleep 0.1; trap '' TERM; {BEATS}");
     let mut guarded = Guarded::first(&desk, 2_500, &escapes);
     wait_until("beats", || guarded.beats() > 6);
@@ -230,7 +230,7 @@ fn process_1_reaps_orphans() {
         eprintln!("skipped: this user may make no process namespaces (unshare --user --pid)");
         return;
     }
-    let desk = FakeGuardDesk::start(Says::Grant(60_000));
+    let desk = FakeAgent::start(Says::Grant(60_000));
     // Twenty children lose their parent at the same time. The program waits until none of them is a zombie.
     let orphans = "for i in $(seq 20); do (sh -c 'exit 0' &) ; done
         for i in $(seq 200); do grep -l '^State:.Z' /proc/[0-9]*/status >/dev/null 2>&1 || exit 9; sleep 0.05; done; exit 8";

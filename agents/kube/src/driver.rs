@@ -111,7 +111,8 @@ impl KubeDriver {
         })
     }
 
-    /// Returns the pods of a namespace from the store, and those that have vanished. Releases pods whose end was read.
+    /// Returns the pods of a namespace from the store, and those that have vanished.
+    /// Removes the finalizer once a pod's final status is recorded.
     async fn pods(&self, workload: &WorkloadName) -> Result<Vec<ObservedPod>, KubeError> {
         let path = format!("/api/v1/namespaces/{workload}/pods");
         let listed = self.objects.server.list(As::Agent, &path, None).await?;

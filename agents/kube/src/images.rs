@@ -27,7 +27,7 @@ const TRIES: usize = 5;
 /// How long an image counts as present in the site's registry.
 const PRESENCE: Duration = Duration::from_secs(600);
 /// How long pods wait for an answer. After that, it counts as an error until it arrives.
-const PATIENCE: Duration = Duration::from_secs(60);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Answers are stored for each workload, because each has its own passwords.
 type Key = (WorkloadName, ImageQuestion);
@@ -160,8 +160,8 @@ impl<T: Task> Images<T> {
                 while tasks.try_join_next().is_some() {}
                 tasks.spawn(Arc::clone(&self.asker).ask(key));
             }
-            let late = || Err(format!("no result after {} s; still waiting", PATIENCE.as_secs()));
-            let said = entry.said.clone().or_else(|| (now > entry.asked + PATIENCE).then(late));
+            let late = || Err(format!("no result after {} s; still waiting", ANSWER_TIMEOUT.as_secs()));
+            let said = entry.said.clone().or_else(|| (now > entry.asked + ANSWER_TIMEOUT).then(late));
             answers.extend(said.map(|said| (question.clone(), said)));
         }
         answers

@@ -35,15 +35,15 @@ impl Kind {
     }
 }
 
-pub type Known = BTreeMap<ApiKind, Kind>;
+pub type KindTable = BTreeMap<ApiKind, Kind>;
 
 /// The kinds that the last discovery found.
 #[derive(Default)]
-pub struct Kinds(RwLock<Option<(Instant, Arc<Known>)>>);
+pub struct Kinds(RwLock<Option<(Instant, Arc<KindTable>)>>);
 
 impl Kinds {
     /// Returns the kinds. Discovers them again if the last discovery is older than `age`.
-    pub async fn known(&self, client: &Client, age: Duration, timeout: Duration) -> Result<Arc<Known>, KubeError> {
+    pub async fn known(&self, client: &Client, age: Duration, timeout: Duration) -> Result<Arc<KindTable>, KubeError> {
         let last = self.0.read().unwrap_or_else(PoisonError::into_inner).clone();
         match last {
             Some((at, known)) if at.elapsed() < age => Ok(known),
@@ -61,7 +61,7 @@ impl Kinds {
         Err(KubeError::UnknownKind { kind: kind.clone() })
     }
 
-    async fn discover(&self, client: &Client, timeout: Duration) -> Result<Arc<Known>, KubeError> {
+    async fn discover(&self, client: &Client, timeout: Duration) -> Result<Arc<KindTable>, KubeError> {
         let what = "listing the cluster's kinds";
         let find = async {
             match Discovery::new(client.clone()).run_aggregated().await {
@@ -80,8 +80,8 @@ impl Kinds {
     }
 }
 
-fn all(found: &Discovery) -> Known {
-    let mut known = Known::new();
+fn all(found: &Discovery) -> KindTable {
+    let mut known = KindTable::new();
     for group in found.groups() {
         // If the group's preferred version does not contain a kind, use the most stable version that does.
         let by_kind = |(resource, _): (ApiResource, _)| (resource.kind, resource.version);
@@ -108,6 +108,6 @@ fn all(found: &Discovery) -> Known {
 }
 
 /// Returns the scope of each kind, as the agent's core needs it.
-pub fn scopes(known: &Known) -> Scopes {
+pub fn scopes(known: &KindTable) -> Scopes {
     known.iter().map(|(kind, found)| (kind.clone(), found.scope)).collect()
 }

@@ -62,7 +62,7 @@ pub async fn measure(objects: &Objects, watched: &Watched) -> Result<Measured, K
     Ok(Measured { observation, scopes: kinds::scopes(&known) })
 }
 
-async fn usable_kinds(objects: &Objects, known: &kinds::Known) -> BTreeSet<ApiKind> {
+async fn usable_kinds(objects: &Objects, known: &kinds::KindTable) -> BTreeSet<ApiKind> {
     let mut usable: BTreeSet<ApiKind> = known.keys().cloned().collect();
 
     // CloudNativePG 1.27 has this kind, but not the field that turns it on.

@@ -14,7 +14,7 @@ use verbund_model::resource::ApiKind;
 use crate::api::{As, Server, built};
 use crate::applied::Applied;
 use crate::error::KubeError;
-use crate::kinds::{Kind, Kinds, Known};
+use crate::kinds::{Kind, KindTable, Kinds};
 use crate::operator::Operator;
 use crate::unread::Unread;
 
@@ -67,7 +67,7 @@ impl Objects {
         self.kinds.find(self.server.client(), kind, self.server.timeout()).await
     }
 
-    async fn known(&self) -> Result<Arc<Known>, KubeError> {
+    async fn known(&self) -> Result<Arc<KindTable>, KubeError> {
         self.kinds.known(self.server.client(), KINDS, self.server.timeout()).await
     }
 
@@ -299,7 +299,7 @@ impl Objects {
         &self,
         workload: &WorkloadName,
         wanted: &BTreeSet<ObjectKey>,
-        known: &Known,
+        known: &KindTable,
         has_namespace: bool,
         found: &mut ObservedObjects,
     ) -> Result<(), KubeError> {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use verbund_model::resource::ApiKind;
 
-use crate::kinds::Known;
+use crate::kinds::KindTable;
 
 /// How long a kind is skipped after a failure, because each attempt may take until the time-out.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
@@ -45,7 +45,7 @@ impl Unread {
 
     /// Returns a message about all kinds that cannot be read, or an empty text if there are none. Forgets kinds that no longer
     /// exist in the cluster.
-    pub fn told(&self, known: &Known) -> String {
+    pub fn told(&self, known: &KindTable) -> String {
         let mut failed = self.lock();
         failed.retain(|kind, _| known.contains_key(kind));
         let tell = |(kind, (_, why)): (&ApiKind, &(Instant, String))| format!("cannot read {kind}: {why}");

@@ -24,7 +24,7 @@ mod proto {
 pub use client::{Answers, Link, LinkError, QuestionStream, Update, Watch};
 pub use dial::{DialAs, DialTarget, Dialled};
 pub use message::{Certified, Membership, OpenSession, Refusal, Sessions};
-pub use server::{Asking, Questions, serve};
+pub use server::{QueryError, Questions, serve};
 pub use service::{AgentService, AgentServiceError, RenewalMessage, RenewalMessages};
 pub use verbund_agent_core::{AgentAnswer, Question};
 

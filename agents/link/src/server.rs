@@ -1,6 +1,6 @@
 //! The daemon's side of the protocol.
 
-mod asking;
+mod workload_query;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -31,7 +31,7 @@ use crate::proto::{
 use crate::service::{AgentService, AgentServiceError, RenewalMessage};
 use crate::{MAX_HAVE, MAX_MESSAGE};
 
-pub use asking::{Asking, Questions};
+pub use workload_query::{QueryError, Questions};
 
 /// The daemon reports every connected agent as alive. So it must disconnect a hung agent before the lease ends. Otherwise the
 /// leader opens a new lease that the agent cannot hold.

@@ -12,8 +12,8 @@ use tokio::net::TcpListener;
 use tokio::sync::watch;
 use verbund_agent_core::{Desired, DesiredCopy, DesiredLease, DesiredRole, LogLine, LogQuery};
 use verbund_agent_link::{
-    AgentAnswer, AgentService, AgentServiceError, Asking, Certified, DialAs, DialTarget, Link, LinkError, Membership,
-    OpenSession, Question, Questions, Refusal, RenewalMessage, RenewalMessages, Sessions, serve,
+    AgentAnswer, AgentService, AgentServiceError, Certified, DialAs, DialTarget, Link, LinkError, Membership,
+    OpenSession, QueryError, Question, Questions, Refusal, RenewalMessage, RenewalMessages, Sessions, serve,
 };
 use verbund_identity::{LoginRequest, Subject, TrustDomain};
 use verbund_keys::{IssuingCa, Signer, SoftwareKey, issue_ca, make_root};
@@ -337,7 +337,7 @@ async fn daemon_gets_answers_from_the_agent() {
         since: None,
         previous: false,
     });
-    assert_eq!(served.questions.ask(&cluster("one"), &query).await, Err(Asking::NotHere(cluster("one"))));
+    assert_eq!(served.questions.ask(&cluster("one"), &query).await, Err(QueryError::NotHere(cluster("one"))));
     let link = served.link(served.site.agent("one"));
     let mut questions = link.questions().await.unwrap();
     let answers = questions.answers();
@@ -357,7 +357,7 @@ async fn daemon_gets_answers_from_the_agent() {
     });
     assert_eq!(served.questions.ask(&cluster("one"), &query).await, Ok(found));
     let failed = served.questions.ask(&cluster("one"), &Question::Events(workload("a"))).await;
-    assert!(matches!(failed, Err(Asking::Failed { reason, .. }) if reason == "no events"));
+    assert!(matches!(failed, Err(QueryError::Failed { reason, .. }) if reason == "no events"));
     // The agent has announced that it supports this question.
     let data = served.questions.ask(&cluster("one"), &Question::Data(workload("a"))).await;
     assert_eq!(data, Ok(AgentAnswer::Data(Vec::new())));

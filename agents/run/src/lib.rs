@@ -5,7 +5,7 @@
 //!            ┌────────── watch ──────────┐          ┌── act ──▶ Driver ──▶ cluster
 //!  daemon ◀──┼── renewals, answers ──▶ Holder ──▶ reconcile ◀── observe ──┘
 //!            └── submit ◀── Outbox ◀─────┴───────────┘
-//!                                 GuardDesk ◀── guards (UDP)
+//!                               GuardGrants ◀── guards (UDP)
 //! ```
 //!
 //! [`Agent::run`] is generic over the [`verbund_agent_core::Driver`] (Kubernetes, or the simulated cluster) and over the

@@ -1,4 +1,4 @@
-//! The state that the agent's tasks share: lease, guard desk, desired state, and workloads to check.
+//! The state that the agent's tasks share: lease, guard grants, desired state, and workloads to check.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -9,7 +9,7 @@ use verbund_agent_core::postgres::{Sample, Seen, waits_for_operator};
 use verbund_agent_core::{Desired, DesiredCopy, DesiredRole, Right, Scopes};
 use verbund_agent_link::{RenewalMessage, Update};
 use verbund_lease::{
-    AdoptError, Denied, Epoch, Generation, Gone, Grant, Granted, GuardDesk, Holder, Incarnation, NotYet, Question,
+    AdoptError, Denied, Epoch, Generation, Gone, Grant, Granted, GuardGrants, Holder, Incarnation, NotYet, Question,
     Read, Terms, Tick,
 };
 use verbund_model::WorkloadName;
@@ -61,7 +61,7 @@ struct Inner {
     holder: Option<Holder>,
     /// The federation generation in which the start was registered.
     generation: u32,
-    desk: GuardDesk,
+    grants: GuardGrants,
     desired: Option<Arc<Desired>>,
     scopes: Arc<Scopes>,
     dirty: BTreeSet<WorkloadName>,
@@ -134,7 +134,7 @@ impl Shared {
         let desired = leased(&update.desired);
         let read = if update.first { Read::Linearizable { begun } } else { Read::Followed };
         inner.holder.as_mut().ok_or(AdoptError::NotRead)?.adopt(&desired, read)?;
-        inner.desk.adopt(&desired);
+        inner.grants.adopt(&desired);
         let before = inner.desired.take();
         let gone = before.iter().flat_map(|before| before.workloads.keys());
         let gone: Vec<_> = gone.filter(|name| !update.desired.workloads.contains_key(*name)).cloned().collect();
@@ -279,7 +279,7 @@ impl Shared {
             }
             _ => copy,
         });
-        let is_over = |holder| inner.desk.nothing_runs(workload, holder, now);
+        let is_over = |holder| inner.grants.nothing_runs(workload, holder, now);
         let guarded = copy.as_ref().filter(|copy| copy.fence() == Some(FenceLevel::Guard));
         let over = guarded.filter(|_| inner.holder.as_ref().is_some_and(is_over)).map_or(0, |copy| copy.epoch);
         ReconcileTarget {
@@ -379,7 +379,7 @@ impl Shared {
         let now = self.clock.tick();
         let inner = &mut *self.inner();
         let holder = inner.holder.as_ref().ok_or(Denied::NoLease)?;
-        inner.desk.answer(question, holder, now)
+        inner.grants.answer(question, holder, now)
     }
 
     /// Checks whether a receipt may be signed. If so, that epoch never runs here again (lease.md 11).
@@ -387,7 +387,7 @@ impl Shared {
         let now = self.clock.tick();
         let inner = &mut *self.inner();
         let holder = inner.holder.as_ref().ok_or(NotYet::NotRead)?;
-        inner.desk.may_sign_receipt(workload, Epoch(epoch), gone, holder, now).map(drop)
+        inner.grants.may_sign_receipt(workload, Epoch(epoch), gone, holder, now).map(drop)
     }
 }
 
@@ -397,7 +397,7 @@ impl Inner {
             started,
             holder: None,
             generation: 0,
-            desk: GuardDesk::new(),
+            grants: GuardGrants::new(),
             desired: None,
             scopes: Arc::default(),
             dirty: BTreeSet::new(),

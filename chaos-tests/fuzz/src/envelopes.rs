@@ -7,8 +7,8 @@ use verbund_model::catalogue::OrderStep;
 use verbund_model::resource::{Action, FailoverAuthority, FenceLevel, Mode};
 use verbund_model::{Command, Outcome};
 
-use crate::country::{apply, observation, spec, unreachable};
 use crate::market::{Market, order, publish};
+use crate::scenario::{apply, observation, spec, unreachable};
 use crate::support::build::{at, batch, document, name, proofs, signed};
 use crate::support::keys::Signer;
 use crate::{Target, json, parsed};
@@ -17,16 +17,16 @@ use crate::{Target, json, parsed};
 fn next_statements() -> (Market, Vec<(Signer, Vec<u8>)>) {
     let mut market = Market::new();
     market.activate(&[]);
-    let (ada, provider, change) = (market.country.ada(), market.provider.clone(), market.changing("17.1", "m"));
-    let country = &mut market.country;
+    let (ada, provider, change) = (market.scenario.ada(), market.provider.clone(), market.changing("17.1", "m"));
+    let scenario = &mut market.scenario;
 
-    let invited = country.f.invitation("site-d", "b");
-    let (request, node, issuing) = country.f.request("site-d", "b", "DE-HB");
-    let proofs = proofs(&country.f.state.federation().value.id, &invited.id, &request, &node, &issuing);
+    let invited = scenario.federation.invitation("site-d", "b");
+    let (request, node, issuing) = scenario.federation.request("site-d", "b", "DE-HB");
+    let proofs = proofs(&scenario.federation.state.federation().value.id, &invited.id, &request, &node, &issuing);
     let mut exclusive = spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
     let manifest = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"b": "c"}});
     exclusive.manifests.push(document(&manifest.to_string()));
-    let (observation, key) = (observation(false, "no nodes"), country.f.ring.p256().key);
+    let (observation, key) = (observation(false, "no nodes"), scenario.federation.ring.p256().key);
     let commands = [
         (invited, Command::RequestAdmission { request, proofs }),
         (ada.clone(), apply("fach", exclusive)),
@@ -34,13 +34,13 @@ fn next_statements() -> (Market, Vec<(Signer, Vec<u8>)>) {
         (ada, order(change)),
         (provider.clone(), publish("mariadb", &verbund_samples::offer())),
         (provider, order(OrderStep::Usage { unit: name("backup"), quantity: name("1.5"), month: None })),
-        (country.agent("c-nord"), Command::Observe { cluster: name("c-nord"), observation }),
-        (country.node(0), country.verdict(&unreachable("site-b", 0), &[0, 2])),
-        (country.f.coordinator(0), Command::Propose { action: Action::SwitchOn { format: 99 } }),
+        (scenario.agent("c-nord"), Command::Observe { cluster: name("c-nord"), observation }),
+        (scenario.node(0), scenario.verdict(&unreachable("site-b", 0), &[0, 2])),
+        (scenario.federation.coordinator(0), Command::Propose { action: Action::SwitchOn { format: 99 } }),
     ];
 
     let statements = commands.map(|(author, command)| {
-        let payload = country.f.statement(&author, command).to_payload();
+        let payload = scenario.federation.statement(&author, command).to_payload();
         (author, payload)
     });
     (market, statements.into())
@@ -48,7 +48,7 @@ fn next_statements() -> (Market, Vec<(Signer, Vec<u8>)>) {
 
 /// Applies an envelope to a copy of the state.
 fn applied(market: &Market, envelope: Vec<u8>) -> (Applied, State) {
-    let f = &market.country.f;
+    let f = &market.scenario.federation;
     let (mut state, entry) = (f.state.clone(), Entry { stamp: f.clock, envelope }.to_bytes());
     (state.apply(at(f.index + 1), LogEntry::Command(&entry), &f.verifier), state)
 }
@@ -67,7 +67,7 @@ pub fn forged() -> Target {
 
         let (applied, state) = applied(&market, bytes);
         if !envelope.is_some_and(|envelope| payloads.contains(&envelope.payload)) {
-            assert_eq!(state.head().state, market.country.f.state.head().state, "{:?}", applied.outcome);
+            assert_eq!(state.head().state, market.scenario.federation.state.head().state, "{:?}", applied.outcome);
         }
         matches!(applied.outcome, Some(Outcome::Accepted(_)))
     })

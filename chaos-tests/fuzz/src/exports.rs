@@ -16,7 +16,7 @@ const END: usize = 1 + 4 + 32;
 
 /// A federation of one site, and each record of its log with the state after it.
 struct History {
-    f: Federation,
+    federation: Federation,
     steps: Vec<(AuditRecord, State)>,
 }
 
@@ -35,18 +35,18 @@ impl History {
             let record = f.apply_bytes(&entry(f.clock, &signed(&f.ada(), statement.to_payload()))).record;
             steps.push((record, f.state.clone()));
         }
-        Self { f, steps }
+        Self { federation: f, steps }
     }
 
     /// Returns unfinished exports: one from the genesis, and one from a snapshot.
     fn writers(&self) -> [ExportWriter<Vec<u8>>; 2] {
-        let (genesis, start) = (self.f.state.genesis(), &self.steps[1].1);
+        let (genesis, start) = (self.federation.state.genesis(), &self.steps[1].1);
         let whole = ExportWriter::from_genesis(Vec::new(), genesis).unwrap();
         let later = ExportWriter::from_snapshot(Vec::new(), genesis, &start.head(), start.records()).unwrap();
         [(whole, 0), (later, 2)].map(|(mut writer, first)| {
             for (record, state) in &self.steps[first..] {
                 writer.record(&record.to_bytes()).unwrap();
-                writer.head(&signed_head(state, NodeId(1), &self.f.founders.node)).unwrap();
+                writer.head(&signed_head(state, NodeId(1), &self.federation.founders.node)).unwrap();
             }
             writer
         })
@@ -59,10 +59,11 @@ impl History {
         Target::new(seeds, move |input| {
             let file = [input, b"E", &32_u32.to_be_bytes(), &sha256(input).0].concat();
             let is_readable = each(&file[..], &mut |_| Ok(())).is_ok();
-            let options = Options { federation: Some(self.f.state.federation().value.id), at_least: None };
+            let options = Options { federation: Some(self.federation.state.federation().value.id), at_least: None };
             let mut records = Vec::new();
-            let verified =
-                verify_state(&file[..], &options, &self.f.verifier, &mut |_, record| records.push(record.clone()));
+            let verified = verify_state(&file[..], &options, &self.federation.verifier, &mut |_, record| {
+                records.push(record.clone())
+            });
             let Ok((report, state)) = verified.inspect_err(|bad| assert!(!bad.to_string().is_empty())) else {
                 return false;
             };
@@ -84,7 +85,7 @@ pub fn audit() -> Target {
 
 pub fn backup() -> Target {
     let (history, mut manifests) = (History::new(), Vec::new());
-    let state = &history.f.state;
+    let state = &history.federation.state;
     let mut sign = |bytes, sha256| {
         let manifest = BackupManifest {
             v: verbund_identity::backup::SCHEMA,
@@ -99,7 +100,7 @@ pub fn backup() -> Target {
             sha256,
         };
         manifests.push(manifest.clone());
-        Ok(SignedManifest { signature: Der(history.f.founders.node.sign(&manifest.message())), manifest })
+        Ok(SignedManifest { signature: Der(history.federation.founders.node.sign(&manifest.message())), manifest })
     };
 
     let files = history.writers().map(|mut writer| {

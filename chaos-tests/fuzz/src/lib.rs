@@ -15,15 +15,15 @@ mod peers;
 mod portal;
 mod snapshots;
 
-#[path = "../../../raft/machine/tests/rules/country.rs"]
-#[allow(dead_code, unused_imports)] // shared with the tests of the machine
-mod country;
 #[path = "../../../raft/machine/tests/rules/federation.rs"]
 #[allow(dead_code)]
 mod federation;
 #[path = "../../../raft/machine/tests/rules/market.rs"]
 #[allow(dead_code)]
 mod market;
+#[path = "../../../raft/machine/tests/rules/scenario.rs"]
+#[allow(dead_code, unused_imports)] // shared with the tests of the machine
+mod scenario;
 #[path = "../../../raft/machine/tests/rules/support/mod.rs"]
 mod support;
 

@@ -7,8 +7,8 @@ use verbund_model::NodeId;
 use verbund_model::resource::{Der, SignedDirective, SignedFinding, VoterFinding};
 use verbund_node::fuzzing::{self, PeerMessage};
 
-use crate::country::{Country, ended};
 use crate::federation::Federation;
+use crate::scenario::{Scenario, ended};
 use crate::support::build::name;
 use crate::support::keys::{Signer, TestVerifier};
 use crate::{Target, json, parsed};
@@ -25,21 +25,21 @@ pub fn messages() -> Target {
 }
 
 pub fn documents() -> Target {
-    let (country, finding) = (Country::new(), ended("c-nord", 1));
-    let (state, first) = (&country.f.state, Federation::new().state);
+    let (scenario, finding) = (Scenario::new(), ended("c-nord", 1));
+    let (state, first) = (&scenario.federation.state, Federation::new().state);
     let renewal = json!({"cluster": "c-nord", "generation": 1, "length": 8400, "nonce": 1, "incarnation": 1});
-    let answer = json!({"renewal": renewal, "voter": 1, "membership": country.membership()});
+    let answer = json!({"renewal": renewal, "voter": 1, "membership": scenario.membership()});
     let hash = state.head().chain;
     let receipt =
         json!({"federation": hash, "directive": hash, "site": "nord", "node": 1, "heard": 1, "done": 2, "lines": 3});
     Target::one_of(vec![
-        head(&country),
-        directive(&country),
+        head(&scenario),
+        directive(&scenario),
         Target::new([fuzzing::write_members(state)], move |input| fuzzing::accepts_members(&first, input)),
         Target::new([json(&renewal)], |input| parsed::<Renewal>(input).is_some()),
         Target::new([json(&answer)], |input| parsed::<Answer>(input).is_some()),
         Target::new([json(&finding)], |input| parsed::<VoterFinding>(input).is_some()),
-        Target::new([json(&country.signed(&finding, 0, country.membership()))], |input| {
+        Target::new([json(&scenario.signed(&finding, 0, scenario.membership()))], |input| {
             parsed::<SignedFinding>(input).is_some()
         }),
         Target::new([json(&json!({"receipt": receipt, "signature": "AAAA"}))], |input| {
@@ -55,9 +55,9 @@ pub fn signed_head(state: &verbund_machine::State, node: NodeId, key: &Signer) -
 }
 
 /// The signature of a head covers all of its fields.
-fn head(country: &Country) -> Target {
-    let (node, signer) = country.nodes[0].clone();
-    let real = signed_head(&country.f.state, node, &signer);
+fn head(scenario: &Scenario) -> Target {
+    let (node, signer) = scenario.nodes[0].clone();
+    let real = signed_head(&scenario.federation.state, node, &signer);
     Target::new([json(&real)], move |input| {
         let is_signed =
             |head: &SignedHead| TestVerifier::default().verify(&signer.key, &head.signed_message(), &head.signature);
@@ -66,8 +66,8 @@ fn head(country: &Country) -> Target {
 }
 
 /// Only the directive that the coordinators signed is valid. Its payload is parsed before any signature is checked.
-fn directive(country: &Country) -> Target {
-    let federation = country.f.state.federation().value.clone();
+fn directive(scenario: &Scenario) -> Target {
+    let federation = scenario.federation.state.federation().value.clone();
     let real = Directive {
         v: verbund_identity::directive::SCHEMA,
         federation: federation.id,
@@ -75,14 +75,14 @@ fn directive(country: &Country) -> Target {
         number: 1,
         predecessor: federation.id.0,
         coordinator_set_version: 1,
-        issued: country.f.clock,
-        order: country.f.state.exclude_site_order(&name("site-c"), "compromised").unwrap(),
+        issued: scenario.federation.clock,
+        order: scenario.federation.state.exclude_site_order(&name("site-c"), "compromised").unwrap(),
         accept_quorum_loss: false,
     };
     let mut signed = SignedDirective { payload: Der(real.to_payload()), signatures: Vec::new() };
-    for coordinator in &country.f.founders.coordinators[..2] {
+    for coordinator in &scenario.federation.founders.coordinators[..2] {
         let signature = coordinator.sign(&Directive::message(&signed.payload.0));
-        add_signature(&mut signed, &coordinator.key, &signature, &country.f.verifier).unwrap();
+        add_signature(&mut signed, &coordinator.key, &signature, &scenario.federation.verifier).unwrap();
     }
 
     let is_valid = move |signed: &SignedDirective| {

@@ -26,7 +26,7 @@ pub fn stream() -> Target {
 pub fn row() -> Target {
     let mut market = Market::new();
     market.activate(&[]);
-    let mut records: Vec<Vec<u8>> = market.country.f.state.records().collect();
+    let mut records: Vec<Vec<u8>> = market.scenario.federation.state.records().collect();
     records.pop();
     // One record of each table is enough.
     records.dedup_by_key(|record| record[0]);

@@ -5,9 +5,6 @@
 
 #[path = "due/absences.rs"]
 mod absences;
-#[path = "../../../raft/machine/tests/rules/country.rs"]
-#[allow(dead_code, unused_imports)] // shared with the tests of the machine
-mod country;
 #[path = "../../../raft/machine/tests/rules/federation.rs"]
 #[allow(dead_code)]
 mod federation;
@@ -15,6 +12,9 @@ mod federation;
 mod leader;
 #[path = "due/leases.rs"]
 mod leases;
+#[path = "../../../raft/machine/tests/rules/scenario.rs"]
+#[allow(dead_code, unused_imports)] // shared with the tests of the machine
+mod scenario;
 #[path = "../../../raft/machine/tests/rules/support/mod.rs"]
 mod support;
 
@@ -22,7 +22,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use country::{Country, apply, cluster_spec, spec, workload};
+use scenario::{Scenario, apply, cluster_spec, spec, workload};
 use support::build::name;
 use verbund_control::{Budget, Controller, LocalObservations, Port, Said, Search, Task};
 use verbund_identity::Directive;
@@ -34,7 +34,7 @@ use verbund_model::resource::{
 use verbund_model::{Command, Outcome, WorkloadName};
 
 /// A node that leads, with the state of a whole federation.
-struct Node(Mutex<Country>);
+struct Node(Mutex<Scenario>);
 
 impl Port for Node {
     fn leads(&self) -> bool {
@@ -42,11 +42,11 @@ impl Port for Node {
     }
 
     fn state(&self) -> Arc<State> {
-        Arc::new(self.0.lock().unwrap().f.state.clone())
+        Arc::new(self.0.lock().unwrap().federation.state.clone())
     }
 
     fn now(&self) -> Millis {
-        self.0.lock().unwrap().f.clock
+        self.0.lock().unwrap().federation.clock
     }
 
     async fn observations(&self) -> LocalObservations {
@@ -60,27 +60,27 @@ impl Port for Node {
     }
 
     async fn say(&self, command: Command) -> Result<(), Said> {
-        let country = &mut *self.0.lock().unwrap();
-        let node = country.node(1);
-        match country.f.try_to(&node, command) {
+        let scenario = &mut *self.0.lock().unwrap();
+        let node = scenario.node(1);
+        match scenario.federation.try_to(&node, command) {
             Outcome::Accepted(_) => Ok(()),
             Outcome::Refused(refusal) => Err(Said::Refused(refusal.to_string())),
         }
     }
 }
 
-/// Returns a country in which workload `p` runs only at `c-nord`, but could run anywhere.
-fn with_workload(change: impl FnOnce(&mut Country)) -> (Arc<Node>, Controller<Node>) {
-    let mut country = Country::new();
-    let ada = country.ada();
-    change(&mut country);
+/// Returns a scenario in which workload `p` runs only at `c-nord`, but could run anywhere.
+fn with_workload(change: impl FnOnce(&mut Scenario)) -> (Arc<Node>, Controller<Node>) {
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
+    change(&mut scenario);
     let mut wanted = parallel();
     wanted.requirements.sites = [name("nord")].into();
-    country.f.act(&ada, apply("p", wanted));
+    scenario.federation.act(&ada, apply("p", wanted));
     let anywhere = parallel();
-    country.f.act(&ada, apply("p", anywhere));
-    assert_eq!(place(&country), "c-nord");
-    let node = Arc::new(Node(Mutex::new(country)));
+    scenario.federation.act(&ada, apply("p", anywhere));
+    assert_eq!(place(&scenario), "c-nord");
+    let node = Arc::new(Node(Mutex::new(scenario)));
     let controller = Controller::new(Arc::clone(&node));
     (node, controller)
 }
@@ -89,36 +89,39 @@ fn parallel() -> verbund_model::resource::WorkloadSpec {
     spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None)
 }
 
-fn place(country: &Country) -> String {
-    let active = country.active("p");
+fn place(scenario: &Scenario) -> String {
+    let active = scenario.active("p");
     assert_eq!(active.len(), 1, "{active:?}");
     active[0].cluster.to_string()
 }
 
 /// Runs one round after the search interval, and returns how many entries it added to the log.
 async fn look(node: &Node, controller: &mut Controller<Node>) -> u64 {
-    let before = node.0.lock().unwrap().f.index;
+    let before = node.0.lock().unwrap().federation.index;
     tokio::time::advance(std::time::Duration::from_secs(3)).await;
     controller.round().await;
-    node.0.lock().unwrap().f.index - before
+    node.0.lock().unwrap().federation.index - before
 }
 
-fn act(node: &Node, command: impl FnOnce(&mut Country) -> (support::keys::Signer, Command)) {
-    let country = &mut *node.0.lock().unwrap();
-    let (author, command) = command(country);
-    country.f.act(&author, command);
+fn act(node: &Node, command: impl FnOnce(&mut Scenario) -> (support::keys::Signer, Command)) {
+    let scenario = &mut *node.0.lock().unwrap();
+    let (author, command) = command(scenario);
+    scenario.federation.act(&author, command);
 }
 
 fn assert_moved(node: &Node, cause: &Cause) {
-    let country = node.0.lock().unwrap();
-    assert_ne!(place(&country), "c-nord");
-    assert_eq!(country.placement("p").cause, *cause);
-    assert!(country.f.state.change(&country.placement("p").change).is_some(), "each move belongs to a change");
+    let scenario = node.0.lock().unwrap();
+    assert_ne!(place(&scenario), "c-nord");
+    assert_eq!(scenario.placement("p").cause, *cause);
+    assert!(
+        scenario.federation.state.change(&scenario.placement("p").change).is_some(),
+        "each move belongs to a change"
+    );
 }
 
 #[tokio::test(start_paused = true)]
 async fn expired_evidence_moves_the_workload() {
-    let attest = |country: &mut Country, site: &str, number: usize, valid_until| {
+    let attest = |scenario: &mut Scenario, site: &str, number: usize, valid_until| {
         let evidence = Evidence {
             name: name(&format!("c5-{site}")),
             subject: EvidenceSubject::Site(name(site)),
@@ -127,30 +130,30 @@ async fn expired_evidence_moves_the_workload() {
             document: verbund_model::Hash([1; 32]),
             valid_until,
         };
-        let chef = country.chefs[number].clone();
-        country.f.act(&chef, Command::ApplyEvidence { evidence });
+        let chef = scenario.chefs[number].clone();
+        scenario.federation.act(&chef, Command::ApplyEvidence { evidence });
     };
     let mut end = 0;
-    let (node, mut controller) = with_workload(|country| {
-        end = country.f.clock + 3_600_000;
-        attest(country, "nord", 0, end);
-        attest(country, "site-c", 2, end * 2);
+    let (node, mut controller) = with_workload(|scenario| {
+        end = scenario.federation.clock + 3_600_000;
+        attest(scenario, "nord", 0, end);
+        attest(scenario, "site-c", 2, end * 2);
     });
-    act(&node, |country| {
+    act(&node, |scenario| {
         let mut wanted = parallel();
         wanted.requirements.evidence = [EvidenceKind::C5].into();
-        (country.ada(), apply("p", wanted))
+        (scenario.ada(), apply("p", wanted))
     });
     assert_eq!(look(&node, &mut controller).await, 0, "the workload stays while the evidence is valid");
-    node.0.lock().unwrap().f.clock = end + 1;
+    node.0.lock().unwrap().federation.clock = end + 1;
     assert!(look(&node, &mut controller).await > 0);
     assert_moved(&node, &Cause::EvidenceExpired);
     assert_eq!(look(&node, &mut controller).await, 0, "once");
 }
 
 /// Returns the command that excludes a site, signed by two coordinators.
-fn exclusion(country: &Country, site: &str) -> Command {
-    let federation = &country.f.state.federation().value;
+fn exclusion(scenario: &Scenario, site: &str) -> Command {
+    let federation = &scenario.federation.state.federation().value;
     let directive = Directive {
         v: 1,
         federation: federation.id,
@@ -158,14 +161,14 @@ fn exclusion(country: &Country, site: &str) -> Command {
         number: 1,
         predecessor: federation.id.0,
         coordinator_set_version: 1,
-        issued: country.f.clock,
-        order: country.f.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap(),
+        issued: scenario.federation.clock,
+        order: scenario.federation.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap(),
         accept_quorum_loss: false,
     };
     let payload = directive.to_payload();
     let message = Directive::message(&payload);
     let sign = |number| {
-        let signer = country.f.coordinator(number);
+        let signer = scenario.federation.coordinator(number);
         DirectiveSignature { key: signer.id, signature: Der(signer.sign(&message)) }
     };
     let signatures = vec![sign(0), sign(1)];
@@ -176,20 +179,20 @@ fn exclusion(country: &Country, site: &str) -> Command {
 #[tokio::test(start_paused = true)]
 async fn remaining_workloads_leave_an_excluded_site() {
     let all: Vec<String> = (0..70).map(|number| format!("w-{number}")).collect();
-    let (node, mut controller) = with_workload(|country| {
-        let ada = country.ada();
+    let (node, mut controller) = with_workload(|scenario| {
+        let ada = scenario.ada();
         for workload in &all {
             let mut wanted = parallel();
             wanted.requirements.sites = [name("nord")].into();
-            country.f.act(&ada, apply(workload, wanted));
-            country.f.act(&ada, apply(workload, parallel()));
+            scenario.federation.act(&ada, apply(workload, wanted));
+            scenario.federation.act(&ada, apply(workload, parallel()));
         }
     });
     assert_eq!(look(&node, &mut controller).await, 0);
-    act(&node, |country| (country.f.coordinator(2), exclusion(country, "nord")));
+    act(&node, |scenario| (scenario.federation.coordinator(2), exclusion(scenario, "nord")));
     let left = |node: &Node| {
-        let country = node.0.lock().unwrap();
-        let stays = |workload: &&String| country.active(workload)[0].cluster == name("c-nord");
+        let scenario = node.0.lock().unwrap();
+        let stays = |workload: &&String| scenario.active(workload)[0].cluster == name("c-nord");
         all.iter().filter(stays).count()
     };
     assert_eq!(left(&node), 7, "the entry itself moves 64 of 71 workloads");
@@ -205,16 +208,16 @@ async fn remaining_workloads_leave_an_excluded_site() {
 #[tokio::test(start_paused = true)]
 async fn lease_at_an_excluded_site_is_never_reopened() {
     let (node, _) = with_workload(|_| {});
-    act(&node, |country| (country.f.coordinator(2), exclusion(country, "site-c")));
+    act(&node, |scenario| (scenario.federation.coordinator(2), exclusion(scenario, "site-c")));
     let state = node.state();
     let observations = node.observations().await;
     let tasks = verbund_control::tasks(&state, &observations);
     let finding = VoterFinding::LeaseEnded { cluster: name("c-site-c"), generation: 1 };
     assert_eq!(tasks, [Task::Ask(finding.clone())], "the voters are asked although the agent still answers");
-    let country = &mut *node.0.lock().unwrap();
-    let (command, by) = (country.verdict(&finding, &[0, 1]), country.node(0));
-    country.f.act(&by, command);
-    assert!(verbund_control::tasks(&country.f.state, &observations).is_empty());
+    let scenario = &mut *node.0.lock().unwrap();
+    let (command, by) = (scenario.verdict(&finding, &[0, 1]), scenario.node(0));
+    scenario.federation.act(&by, command);
+    assert!(verbund_control::tasks(&scenario.federation.state, &observations).is_empty());
 }
 
 #[tokio::test(start_paused = true)]
@@ -222,40 +225,40 @@ async fn veto_suspension_or_withdrawn_consent_moves_the_workload() {
     // The site has a veto.
     let (node, mut controller) = with_workload(|_| {});
     assert_eq!(look(&node, &mut controller).await, 0);
-    act(&node, |country| {
+    act(&node, |scenario| {
         let veto = LicenceVeto { site: name("nord"), workload: workload("p"), reason: "Lizenz".to_owned() };
-        (country.ada(), Command::SetLicenceVeto { veto })
+        (scenario.ada(), Command::SetLicenceVeto { veto })
     });
     assert!(look(&node, &mut controller).await > 0);
     assert_moved(&node, &Cause::Misplaced);
     // After the veto was lifted, the workload stays where it runs well.
-    act(&node, |country| (country.ada(), Command::LiftLicenceVeto { site: name("nord"), workload: workload("p") }));
+    act(&node, |scenario| (scenario.ada(), Command::LiftLicenceVeto { site: name("nord"), workload: workload("p") }));
     assert_eq!(look(&node, &mut controller).await, 0);
 
     // The organisation that runs the place is suspended.
     let (node, mut controller) = with_workload(|_| {});
     assert_eq!(look(&node, &mut controller).await, 0);
-    act(&node, |country| (country.f.coordinator(0), Command::SuspendOrganisation { name: name("kost") }));
+    act(&node, |scenario| (scenario.federation.coordinator(0), Command::SuspendOrganisation { name: name("kost") }));
     assert!(look(&node, &mut controller).await > 0);
     assert_moved(&node, &Cause::Misplaced);
 
     // Only the site is suspended.
     let (node, mut controller) = with_workload(|_| {});
     assert_eq!(look(&node, &mut controller).await, 0);
-    act(&node, |country| (country.f.coordinator(0), Command::SuspendSite { name: name("nord") }));
+    act(&node, |scenario| (scenario.federation.coordinator(0), Command::SuspendSite { name: name("nord") }));
     assert!(look(&node, &mut controller).await > 0);
     assert_moved(&node, &Cause::Misplaced);
 
     // The customer consents to this site, and withdraws the consent. Then the workload runs nowhere.
     let (node, mut controller) = with_workload(|_| {});
     let customer = node.0.lock().unwrap().chefs[1].clone();
-    act(&node, |country| {
-        country.f.bind(&customer, "b", "chef", UserRole::CloudServiceKunde, &[]);
+    act(&node, |scenario| {
+        scenario.federation.bind(&customer, "b", "chef", UserRole::CloudServiceKunde, &[]);
         let Command::ApplyWorkload { name, organisation, spec, expect, emergency, .. } = apply("p", parallel()) else {
             panic!("`apply` returns ApplyWorkload")
         };
         let customer = Some("b".parse().unwrap());
-        (country.ada(), Command::ApplyWorkload { name, organisation, customer, spec, expect, emergency })
+        (scenario.ada(), Command::ApplyWorkload { name, organisation, customer, spec, expect, emergency })
     });
     act(&node, |_| {
         let consent = Consent { customer: name("b"), workload: workload("p"), sites: [name("nord")].into() };
@@ -273,28 +276,30 @@ async fn veto_suspension_or_withdrawn_consent_moves_the_workload() {
 async fn expired_exception_removes_its_standby() {
     let (node, mut controller) = with_workload(|_| {});
     let end = node.now() + 3_600_000;
-    act(&node, |country| {
+    act(&node, |scenario| {
         let far = Some(Standby { distance: DistanceClass::Georedundant });
         let mut wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, far);
         // Hannover and Hamburg are more than 100 km apart, and less than 200.
         wanted.requirements.sites = [name("nord"), name("site-b")].into();
-        (country.ada(), apply("p", wanted))
+        (scenario.ada(), apply("p", wanted))
     });
     look(&node, &mut controller).await;
     assert_eq!(node.0.lock().unwrap().copies("p").len(), 1, "no site is far enough away for a standby");
-    act(&node, |country| {
+    act(&node, |scenario| {
         let (workload, reason) = (workload("p"), "weil es so ist".to_owned());
         let name = name("naeher");
         let rule = "georedundancy".to_owned();
-        (country.ada(), Command::RequestException { name, rule, workload, reason, until: end })
+        (scenario.ada(), Command::RequestException { name, rule, workload, reason, until: end })
     });
     for number in [0, 1] {
-        act(&node, |country| (country.f.coordinator(number), Command::ApproveException { name: name("naeher") }));
+        act(&node, |scenario| {
+            (scenario.federation.coordinator(number), Command::ApproveException { name: name("naeher") })
+        });
     }
     assert!(look(&node, &mut controller).await > 0);
     assert_eq!(node.0.lock().unwrap().copies("p").len(), 2);
     assert_eq!(look(&node, &mut controller).await, 0);
-    node.0.lock().unwrap().f.clock = end + 1;
+    node.0.lock().unwrap().federation.clock = end + 1;
     assert!(look(&node, &mut controller).await > 0, "the exception has expired");
     assert_eq!(node.0.lock().unwrap().copies("p").len(), 1);
     assert_eq!(node.0.lock().unwrap().placement("p").cause, Cause::Misplaced);
@@ -305,12 +310,12 @@ async fn workload_stays_when_other_clusters_score_better() {
     let (node, mut controller) = with_workload(|_| {});
     assert_eq!(look(&node, &mut controller).await, 0);
     // Its cluster becomes the most expensive one, and does not accept new workloads. The others are as good as before.
-    act(&node, |country| {
-        let agent_key = country.agent("c-nord").key.clone();
+    act(&node, |scenario| {
+        let agent_key = scenario.agent("c-nord").key.clone();
         let spec = verbund_model::resource::ClusterSpec { price: 1_000, ..cluster_spec() };
-        (country.ada(), Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec, agent_key })
+        (scenario.ada(), Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec, agent_key })
     });
-    act(&node, |country| (country.ada(), Command::CordonCluster { name: name("c-nord"), cordoned: true }));
+    act(&node, |scenario| (scenario.ada(), Command::CordonCluster { name: name("c-nord"), cordoned: true }));
     for _ in 0..20 {
         assert_eq!(look(&node, &mut controller).await, 0, "a better score elsewhere does not move the workload");
     }
@@ -318,25 +323,25 @@ async fn workload_stays_when_other_clusters_score_better() {
 }
 
 /// Creates workloads that run at `c-nord` and could run anywhere.
-fn at_nord(country: &mut Country, count: usize) -> BTreeSet<WorkloadName> {
-    let ada = country.ada();
+fn at_nord(scenario: &mut Scenario, count: usize) -> BTreeSet<WorkloadName> {
+    let ada = scenario.ada();
     let names: BTreeSet<WorkloadName> = (0..count).map(|number| workload(&format!("v-{number:02}"))).collect();
     for workload in &names {
         for sites in [BTreeSet::from([name("nord")]), BTreeSet::new()] {
             let mut wanted = parallel();
             wanted.requirements.sites = sites;
-            country.f.act(&ada, apply(workload.as_str(), wanted));
+            scenario.federation.act(&ada, apply(workload.as_str(), wanted));
         }
     }
     names
 }
 
 /// Like `at_nord`, but with a veto against each of them there.
-fn vetoed(country: &mut Country, count: usize) -> BTreeSet<WorkloadName> {
-    let (ada, names) = (country.ada(), at_nord(country, count));
+fn vetoed(scenario: &mut Scenario, count: usize) -> BTreeSet<WorkloadName> {
+    let (ada, names) = (scenario.ada(), at_nord(scenario, count));
     for workload in &names {
         let veto = LicenceVeto { site: name("nord"), workload: workload.clone(), reason: "Lizenz".to_owned() };
-        country.f.act(&ada, Command::SetLicenceVeto { veto });
+        scenario.federation.act(&ada, Command::SetLicenceVeto { veto });
     }
     names
 }
@@ -345,12 +350,12 @@ const SMALL: Budget = Budget { concerned: 4, restless: 4, any: 4 };
 
 #[test]
 fn search_reaches_every_workload_within_its_budget() {
-    let mut country = Country::new();
-    let before = Arc::new(country.f.state.clone());
+    let mut scenario = Scenario::new();
+    let before = Arc::new(scenario.federation.state.clone());
     let mut search = Search::new(SMALL);
-    assert_eq!(search.look(&before, country.f.clock), []);
-    let names = vetoed(&mut country, 40);
-    let (state, now) = (Arc::new(country.f.state.clone()), country.f.clock);
+    assert_eq!(search.look(&before, scenario.federation.clock), []);
+    let names = vetoed(&mut scenario, 40);
+    let (state, now) = (Arc::new(scenario.federation.state.clone()), scenario.federation.clock);
     let mut found = BTreeSet::new();
     for _ in 0..10 {
         let due = search.look(&state, now);
@@ -369,9 +374,9 @@ fn search_reaches_every_workload_within_its_budget() {
 /// A new leader treats all workloads as changed, but usually nothing is due.
 #[test]
 fn new_leader_checks_all_workloads_in_few_steps() {
-    let mut country = Country::new();
-    at_nord(&mut country, 90);
-    let (state, now) = (Arc::new(country.f.state.clone()), country.f.clock);
+    let mut scenario = Scenario::new();
+    at_nord(&mut scenario, 90);
+    let (state, now) = (Arc::new(scenario.federation.state.clone()), scenario.federation.clock);
     let looks = |took: Duration| {
         let mut search = Search::new(Budget { concerned: 16, restless: 0, any: 0 });
         let mut count = 0;
@@ -392,10 +397,10 @@ fn new_leader_checks_all_workloads_in_few_steps() {
 /// audit record names it as the cause.
 #[test]
 fn search_skips_workloads_of_a_verdict() {
-    let mut country = Country::new();
-    let names = at_nord(&mut country, 80);
-    country.find(&VoterFinding::Unreachable { site: name("nord"), presence: 0 });
-    let (state, now) = (Arc::new(country.f.state.clone()), country.f.clock);
+    let mut scenario = Scenario::new();
+    let names = at_nord(&mut scenario, 80);
+    scenario.find(&VoterFinding::Unreachable { site: name("nord"), presence: 0 });
+    let (state, now) = (Arc::new(scenario.federation.state.clone()), scenario.federation.clock);
     let left: BTreeSet<&WorkloadName> = state.left_to_verdicts();
     assert!(!left.is_empty() && left.len() < names.len(), "{left:?}");
     assert!(
@@ -411,23 +416,23 @@ fn search_skips_workloads_of_a_verdict() {
 /// those that need it.
 #[test]
 fn search_finds_workloads_for_a_freed_place() {
-    let mut country = Country::new();
-    let cordon = |country: &mut Country, cordoned| {
+    let mut scenario = Scenario::new();
+    let cordon = |scenario: &mut Scenario, cordoned| {
         for number in [1, 2] {
-            let chef = country.chefs[number].clone();
+            let chef = scenario.chefs[number].clone();
             let cluster = name(["c-nord", "c-site-b", "c-site-c"][number]);
-            country.f.act(&chef, Command::CordonCluster { name: cluster, cordoned });
+            scenario.federation.act(&chef, Command::CordonCluster { name: cluster, cordoned });
         }
     };
-    cordon(&mut country, true);
-    let names = vetoed(&mut country, 6);
+    cordon(&mut scenario, true);
+    let names = vetoed(&mut scenario, 6);
     let mut search = Search::new(Budget { concerned: 4, restless: 0, any: 4 });
     let mut changes_only = Search::new(Budget { concerned: 4, restless: 0, any: 0 });
-    let state = Arc::new(country.f.state.clone());
-    let now = country.f.clock;
+    let state = Arc::new(scenario.federation.state.clone());
+    let now = scenario.federation.clock;
     assert!((0..10).all(|_| search.look(&state, now).is_empty() && changes_only.look(&state, now).is_empty()));
-    cordon(&mut country, false);
-    let state = Arc::new(country.f.state.clone());
+    cordon(&mut scenario, false);
+    let state = Arc::new(scenario.federation.state.clone());
     let found: BTreeSet<_> = (0..10).flat_map(|_| search.look(&state, now)).collect();
     assert_eq!(found, names);
     let found: BTreeSet<_> = (0..10).flat_map(|_| changes_only.look(&state, now)).collect();
@@ -441,15 +446,15 @@ async fn coordinators_take_office_and_retire_when_due() {
     const DAY: Millis = 24 * 3_600_000;
     let (node, mut controller) = with_workload(|_| {});
     let wait = |days: u64| {
-        let country = &mut *node.0.lock().unwrap();
-        let later = country.f.clock + days * DAY;
-        country.f.wait_until(later);
+        let scenario = &mut *node.0.lock().unwrap();
+        let later = scenario.federation.clock + days * DAY;
+        scenario.federation.wait_until(later);
     };
     let set = |node: &Node| node.state().federation().value.coordinators.clone();
     wait(365);
-    let keys = vec![node.0.lock().unwrap().f.ring.p384().key];
+    let keys = vec![node.0.lock().unwrap().federation.ring.p384().key];
     let next = CoordinatorSet { version: 2, keys, threshold: 1 };
-    act(&node, |country| (country.ada(), country.f.appoint(&["nord", "site-b"], &next)));
+    act(&node, |scenario| (scenario.ada(), scenario.federation.appoint(&["nord", "site-b"], &next)));
     look(&node, &mut controller).await;
     assert_eq!(set(&node).version, 1, "the appointment is not in effect yet");
     wait(7);

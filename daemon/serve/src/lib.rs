@@ -14,7 +14,6 @@ mod absences;
 mod administrators;
 mod agents;
 mod anchors;
-mod asking;
 mod author;
 mod authorities;
 mod backfill;
@@ -47,6 +46,7 @@ mod start;
 mod status;
 mod syslog;
 mod volumes;
+mod workload_query;
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -69,10 +69,10 @@ pub use signals::stop_signal;
 pub use status::alarm_notice;
 
 use agents::SiteAgents;
-use asking::Inquirer;
 use author::NodeAuthor;
 use control::ControlPort;
 use lists::Closing;
+use workload_query::Inquirer;
 
 use port::Port;
 use start::Started;

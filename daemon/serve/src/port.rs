@@ -23,12 +23,12 @@ use verbund_model::view::Kind;
 use verbund_model::{KeyId, Refusal};
 use verbund_node::{Clock as _, NodeHandle, SystemClock};
 
-use super::asking::Inquirer;
 use super::directives;
 use super::records;
 use super::start::Started;
 use super::status;
 use super::volumes::Volumes;
+use super::workload_query::Inquirer;
 
 /// Validity of a user's certificate: a working day.
 const USER_LIFETIME: Duration = Duration::from_millis(ASKING_LIFETIME);

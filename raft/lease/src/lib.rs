@@ -9,7 +9,7 @@
 //!
 //! ```text
 //!   guard ──question──▶ agent ──renewal──▶ voter ─────statement──▶ log: verdict ──▶ activation elsewhere
-//!   Guard ◀──grant───── GuardDesk          Voter                   count()
+//!   Guard ◀──grant───── GuardGrants        Voter                   count()
 //!                       Holder ◀──answer──
 //! ```
 //!
@@ -26,8 +26,8 @@
 //! | 7 | a statement names the log id of its membership. Only statements under the membership in force count | [`count()`] |
 //! | 8 | a generation is usable only with a desired state from the entry that opened it, or later | [`Holder::adopt`] |
 //! | 9 | a holder that starts has no lease, and reads the desired state before it activates anything | [`Holder::start`] |
-//! | 10 | the agent answers a guard for its workload and epoch, never for the lease alone | [`GuardDesk::answer`] |
-//! | 11 | a receipt is signed only when every grant has ended, or the kubelet confirmed that the pods are gone | [`GuardDesk::may_sign_receipt`] |
+//! | 10 | the agent answers a guard for its workload and epoch, never for the lease alone | [`GuardGrants::answer`] |
+//! | 11 | a receipt is signed only when every grant has ended, or the kubelet confirmed that the pods are gone | [`GuardGrants::may_sign_receipt`] |
 //! | 12 | renewals name L. A lower L takes effect after L + m of the old one | [`Terms`], [`Voter::observe`] |
 //! | 13 | a node that may have lost its refusals neither answers nor signs | [`Memory::Lost`] |
 //! | 14 | the leader closes a generation that enough voters no longer grant, and replaces one that any voter refuses. The holder keeps its lease across the replacement | [`LeaseFacts::step`], [`Voter::expiries`], [`Holder::adopt`] |
@@ -44,7 +44,7 @@
 
 mod count;
 mod desired;
-mod desk;
+mod grants;
 mod guard;
 mod holder;
 mod leader;
@@ -59,7 +59,7 @@ mod voter;
 
 pub use count::{CountError, Demand, Strictness, count};
 pub use desired::{Desired, Granted, Read};
-pub use desk::{Denied, Gone, GuardDesk, NotYet, Stopped};
+pub use grants::{Denied, Gone, GuardGrants, NotYet, Stopped};
 pub use guard::{Advice, Guard, GuardError};
 pub use holder::{AdoptError, AnswerError, Holder, NoLease, RenewError};
 pub use leader::{Expiry, ExpiryReport, LeaseFacts, LeaseStep, RECENT, is_current_request};

@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn marker_text_is_golden() {
+    fn node_header_format_does_not_change() {
         assert_eq!(
             marker().to_text(),
             format!("verbund-store 1\nnode 30064771081\nfederation {}\nchecksum 78cbc307\n", "a5".repeat(32))

@@ -31,13 +31,13 @@ struct Shared {
     stop: AtomicBool,
 }
 
-pub struct FakeGuardDesk {
+pub struct FakeAgent {
     pub address: SocketAddr,
     shared: Arc<Shared>,
     thread: Option<JoinHandle<()>>,
 }
 
-impl FakeGuardDesk {
+impl FakeAgent {
     pub fn start(says: Says) -> Self {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         socket.set_read_timeout(Some(Duration::from_millis(20))).unwrap();
@@ -68,7 +68,7 @@ impl FakeGuardDesk {
     }
 }
 
-impl Drop for FakeGuardDesk {
+impl Drop for FakeAgent {
     fn drop(&mut self) {
         self.shared.stop.store(true, Ordering::SeqCst);
         self.thread.take().map(JoinHandle::join);

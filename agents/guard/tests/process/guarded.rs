@@ -9,7 +9,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use p256::ecdsa::SigningKey;
 
-use crate::desk::{AGENT, FakeGuardDesk};
+use crate::desk::{AGENT, FakeAgent};
 
 /// Waits for a condition. Fails if it does not occur in time.
 pub fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
@@ -44,12 +44,12 @@ pub struct Guarded {
 
 impl Guarded {
     /// Starts a guard as an ordinary process, not as process 1. The guard only accepts that if `any` is "true".
-    pub fn start(desk: &FakeGuardDesk, any: &str, stop_budget: u64, script: &str) -> Self {
+    pub fn start(desk: &FakeAgent, any: &str, stop_budget: u64, script: &str) -> Self {
         Self::asking_each(100, desk, any, stop_budget, script)
     }
 
     /// Like [`Self::start`], with another interval between questions, in milliseconds.
-    pub fn asking_each(interval: u64, desk: &FakeGuardDesk, any: &str, stop_budget: u64, script: &str) -> Self {
+    pub fn asking_each(interval: u64, desk: &FakeAgent, any: &str, stop_budget: u64, script: &str) -> Self {
         let mut command = guard();
         command.arg("run");
         if any == "true" {
@@ -60,14 +60,14 @@ impl Guarded {
     }
 
     /// Like [`Self::start`], with an additional environment variable.
-    pub fn with(desk: &FakeGuardDesk, variable: (&str, &str), stop_budget: u64, script: &str) -> Self {
+    pub fn with(desk: &FakeAgent, variable: (&str, &str), stop_budget: u64, script: &str) -> Self {
         let mut command = guard();
         command.args(["run", "--any-process"]).env(variable.0, variable.1);
         Self::spawn(command, Some(desk), stop_budget, script)
     }
 
     /// Starts a guard as process 1 of its own namespace.
-    pub fn first(desk: &FakeGuardDesk, stop_budget: u64, script: &str) -> Self {
+    pub fn first(desk: &FakeAgent, stop_budget: u64, script: &str) -> Self {
         let mut command = Command::new("unshare");
         command.args(["--user", "--map-root-user", "--pid", "--fork", "--kill-child", "--mount-proc"]);
         command.arg(env!("CARGO_BIN_EXE_verbund-guard")).arg("run").env("VERBUND_GUARD_INTERVAL_MS", "100");
@@ -79,7 +79,7 @@ impl Guarded {
         Self::spawn(Command::new("env"), None, 0, script)
     }
 
-    fn spawn(mut command: Command, desk: Option<&FakeGuardDesk>, stop_budget: u64, script: &str) -> Self {
+    fn spawn(mut command: Command, desk: Option<&FakeAgent>, stop_budget: u64, script: &str) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("beats");
         if let Some(desk) = desk {

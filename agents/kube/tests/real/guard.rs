@@ -22,12 +22,12 @@ const IMAGE: &str = "verbund.de/testbed/guard:1";
 
 /// A scripted guard desk on the host. It stays reachable when the site is cut off.
 #[derive(Default)]
-struct FakeGuardDesk {
+struct FakeAgent {
     grants: AtomicBool,
     asked: AtomicU64,
 }
 
-async fn serve(desk: Arc<FakeGuardDesk>, socket: UdpSocket) {
+async fn serve(desk: Arc<FakeAgent>, socket: UdpSocket) {
     let mut bytes = [0; 512];
     while let Ok((length, guard)) = socket.recv_from(&mut bytes).await {
         let Ok(question) = wire::decode_question(&bytes[..length]) else { continue };
@@ -61,7 +61,7 @@ pub async fn stops_real_containers(testbed: &Testbed, site: &Site) -> Result<()>
     site.load(&Image::with_files(IMAGE, [ImageFile::copy(&file, "/usr/bin/verbund-guard", 0o755)])?).await?;
     let socket = UdpSocket::bind((testbed.host(), 0)).await?;
     let address = socket.local_addr()?;
-    let desk = Arc::new(FakeGuardDesk::default());
+    let desk = Arc::new(FakeAgent::default());
     let serving = tokio::spawn(serve(Arc::clone(&desk), socket));
     let settings = Settings {
         guard_image: IMAGE.to_owned(),

@@ -3,7 +3,6 @@
 #![allow(clippy::unwrap_used, missing_docs)]
 
 mod access;
-mod asking;
 mod audit;
 mod certificates;
 mod client;
@@ -22,3 +21,4 @@ mod reading;
 mod schemas;
 mod streaming;
 mod watching;
+mod workload_query;

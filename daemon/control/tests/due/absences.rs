@@ -8,8 +8,8 @@ use verbund_lease::Standing;
 use verbund_model::resource::{FailoverAuthority, FenceLevel, Millis, Mode, NodeAbsence, SignedFinding, VoterFinding};
 use verbund_model::{Command, WrittenResource};
 
-use crate::country::{Country, apply, spec};
 use crate::leader::{Leader, Voters};
+use crate::scenario::{Scenario, apply, spec};
 use crate::support::build::name;
 
 const AWAY: Millis = 600_000;
@@ -25,8 +25,8 @@ impl Voters for Watchers {
         observations.asked.retain(|cluster, _| asks || cluster.as_str() != "c-site-b");
     }
 
-    fn confirm(&self, finding: &VoterFinding, country: &Country) -> Vec<SignedFinding> {
-        [0, 2].map(|voter| country.signed(finding, voter, country.membership())).into()
+    fn confirm(&self, finding: &VoterFinding, scenario: &Scenario) -> Vec<SignedFinding> {
+        [0, 2].map(|voter| scenario.signed(finding, voter, scenario.membership())).into()
     }
 }
 
@@ -38,13 +38,18 @@ struct Scene {
 impl Scene {
     /// Announces the absence of the node of `site-b`.
     fn new() -> Self {
-        let mut country = Country::new();
-        country.f.switch_all_on();
-        let absence =
-            NodeAbsence { node: country.nodes[1].0, until: country.f.clock + AWAY, accept_quorum_loss: false };
-        country.f.act(&country.chefs[1].clone(), Command::Apply { resource: WrittenResource::NodeAbsence(absence) });
+        let mut scenario = Scenario::new();
+        scenario.federation.switch_all_on();
+        let absence = NodeAbsence {
+            node: scenario.nodes[1].0,
+            until: scenario.federation.clock + AWAY,
+            accept_quorum_loss: false,
+        };
+        scenario
+            .federation
+            .act(&scenario.chefs[1].clone(), Command::Apply { resource: WrittenResource::NodeAbsence(absence) });
 
-        let leader = Leader::new(country, Watchers(Mutex::new((Standing::Reachable, true))));
+        let leader = Leader::new(scenario, Watchers(Mutex::new((Standing::Reachable, true))));
         Self { controller: Controller::new(Arc::clone(&leader)), leader }
     }
 
@@ -69,7 +74,7 @@ async fn silent_site_is_lost_only_after_its_absence() {
     let mut scene = Scene::new();
     assert_eq!(scene.after(SILENT, false).await, ["away"]);
 
-    scene.leader.node.0.lock().unwrap().f.clock += AWAY;
+    scene.leader.node.0.lock().unwrap().federation.clock += AWAY;
     assert_eq!(scene.after(SILENT, false).await, ["lost", "lease ended"]);
 }
 
@@ -88,16 +93,16 @@ async fn absence_ends_when_daemon_and_agent_have_returned() {
 async fn stopping_copy_ends_the_lease_of_an_absent_site() {
     let mut scene = Scene::new();
     {
-        let country = &mut *scene.leader.node.0.lock().unwrap();
+        let scenario = &mut *scene.leader.node.0.lock().unwrap();
         let mut spec = spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
         spec.requirements.sites = [name("site-b")].into();
-        country.f.act(&country.ada(), apply("w", spec));
+        scenario.federation.act(&scenario.ada(), apply("w", spec));
     }
     assert_eq!(scene.after(SILENT, false).await, ["away"]);
 
     {
-        let country = &mut *scene.leader.node.0.lock().unwrap();
-        country.f.act(&country.ada(), Command::DeleteWorkload { name: name("w") });
+        let scenario = &mut *scene.leader.node.0.lock().unwrap();
+        scenario.federation.act(&scenario.ada(), Command::DeleteWorkload { name: name("w") });
     }
     assert_eq!(scene.after(SILENT, false).await, ["away", "lease ended"]);
 }

@@ -8,13 +8,13 @@ use verbund_model::Command;
 use verbund_model::resource::{Millis, SignedFinding, VoterFinding};
 
 use crate::Node;
-use crate::country::Country;
+use crate::scenario::Scenario;
 
 pub trait Voters: Send + Sync + 'static {
     /// Changes the observations of a federation in which everything works.
     fn observe(&self, observations: &mut LocalObservations);
 
-    fn confirm(&self, finding: &VoterFinding, country: &Country) -> Vec<SignedFinding>;
+    fn confirm(&self, finding: &VoterFinding, scenario: &Scenario) -> Vec<SignedFinding>;
 }
 
 pub struct Leader<V> {
@@ -23,8 +23,8 @@ pub struct Leader<V> {
 }
 
 impl<V> Leader<V> {
-    pub fn new(country: Country, voters: V) -> Arc<Self> {
-        Arc::new(Self { node: Node(Mutex::new(country)), voters })
+    pub fn new(scenario: Scenario, voters: V) -> Arc<Self> {
+        Arc::new(Self { node: Node(Mutex::new(scenario)), voters })
     }
 }
 

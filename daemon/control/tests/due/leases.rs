@@ -6,8 +6,8 @@ use verbund_control::{Controller, LocalObservations, Port as _};
 use verbund_lease::{Expiry, ExpiryReport, Generation, MembershipId};
 use verbund_model::resource::{SignedFinding, VoterFinding};
 
-use crate::country::{Country, ended, unreachable};
 use crate::leader::{Leader, Voters};
+use crate::scenario::{Scenario, ended, unreachable};
 use crate::support::build::name;
 
 /// Voters that refuse generation 1 of `c-site-b`.
@@ -20,20 +20,20 @@ impl Voters for Refusals {
         observations.reports = self.0.iter().map(|refusal| (refusal.node, report.clone())).collect();
     }
 
-    fn confirm(&self, _: &VoterFinding, _: &Country) -> Vec<SignedFinding> {
+    fn confirm(&self, _: &VoterFinding, _: &Scenario) -> Vec<SignedFinding> {
         self.0.clone()
     }
 }
 
 /// Runs one round, and returns the lease's generation and whether it is open. Each refusal is given by its voter, and by the number
 /// of entries by which its membership is outdated.
-async fn after_a_round(country: Country, refusals: &[(usize, u64)]) -> (u64, bool) {
-    let in_force = country.membership();
+async fn after_a_round(scenario: Scenario, refusals: &[(usize, u64)]) -> (u64, bool) {
+    let in_force = scenario.membership();
     let sign = |&(voter, behind): &(usize, u64)| {
-        country.signed(&ended("c-site-b", 1), voter, MembershipId { index: in_force.index - behind, ..in_force })
+        scenario.signed(&ended("c-site-b", 1), voter, MembershipId { index: in_force.index - behind, ..in_force })
     };
     let refusals = Refusals(refusals.iter().map(sign).collect());
-    let leader = Leader::new(country, refusals);
+    let leader = Leader::new(scenario, refusals);
 
     Controller::new(Arc::clone(&leader)).round().await;
     let state = leader.state();
@@ -43,27 +43,27 @@ async fn after_a_round(country: Country, refusals: &[(usize, u64)]) -> (u64, boo
 
 #[tokio::test(start_paused = true)]
 async fn generation_without_refusals_stays() {
-    assert_eq!(after_a_round(Country::new(), &[]).await, (1, true));
+    assert_eq!(after_a_round(Scenario::new(), &[]).await, (1, true));
 }
 
 #[tokio::test(start_paused = true)]
 async fn generation_that_a_majority_refuses_is_closed() {
-    assert_eq!(after_a_round(Country::new(), &[(0, 0), (2, 0)]).await, (1, false));
+    assert_eq!(after_a_round(Scenario::new(), &[(0, 0), (2, 0)]).await, (1, false));
 }
 
 #[tokio::test(start_paused = true)]
 async fn generation_that_one_voter_refuses_is_replaced() {
-    assert_eq!(after_a_round(Country::new(), &[(2, 0)]).await, (2, true));
+    assert_eq!(after_a_round(Scenario::new(), &[(2, 0)]).await, (2, true));
 }
 
 #[tokio::test(start_paused = true)]
 async fn outdated_refusal_does_not_hide_a_current_one() {
-    assert_eq!(after_a_round(Country::new(), &[(0, 1), (2, 0)]).await, (2, true));
+    assert_eq!(after_a_round(Scenario::new(), &[(0, 1), (2, 0)]).await, (2, true));
 }
 
 #[tokio::test(start_paused = true)]
 async fn generation_of_a_lost_site_is_not_replaced() {
-    let mut country = Country::new();
-    country.find(&unreachable("site-b", 0));
-    assert_eq!(after_a_round(country, &[(2, 0)]).await, (1, true));
+    let mut scenario = Scenario::new();
+    scenario.find(&unreachable("site-b", 0));
+    assert_eq!(after_a_round(scenario, &[(2, 0)]).await, (1, true));
 }

@@ -299,14 +299,14 @@ fn every_flipped_bit_is_detected() {
 
 /// Verifies without ECDSA, which is slow and tested elsewhere: accepts any signature for the original payload.
 fn verify_cheaply(signed: &SignedDirective) -> Result<Directive, DirectiveError> {
-    struct Known(Vec<u8>);
-    impl verbund_identity::SignatureVerifier for Known {
+    struct AcceptsMessage(Vec<u8>);
+    impl verbund_identity::SignatureVerifier for AcceptsMessage {
         fn verify(&self, _: &PublicKey, message: &[u8], _: &[u8]) -> bool {
             message == self.0
         }
     }
-    let known = Known(Directive::message(&directive(site_order()).to_payload()));
-    Directive::verify(signed, &federation(), &known)
+    let verifier = AcceptsMessage(Directive::message(&directive(site_order()).to_payload()));
+    Directive::verify(signed, &federation(), &verifier)
 }
 
 #[test]

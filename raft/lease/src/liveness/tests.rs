@@ -219,7 +219,7 @@ fn daemons_of_a_site_may_restart_together() {
     assert!(!detector.unreachable(&site(), now));
 }
 
-const PATIENT: LivenessSettings = LivenessSettings { silence: 20_000, ..SETTINGS };
+const LONG_SILENCE: LivenessSettings = LivenessSettings { silence: 20_000, ..SETTINGS };
 
 /// Returns a detector and its time after each event that lets it count silence from the start. The site is dead.
 fn after_each_new_start() -> Vec<(&'static str, Liveness, Tick)> {
@@ -230,16 +230,16 @@ fn after_each_new_start() -> Vec<(&'static str, Liveness, Tick)> {
         (detector, now)
     };
     let (mut followed, changed) = lost(SETTINGS);
-    followed.follow(PATIENT, changed);
+    followed.follow(LONG_SILENCE, changed);
 
-    let (mut paused, _) = lost(PATIENT);
+    let (mut paused, _) = lost(LONG_SILENCE);
     paused.look(60_000);
 
-    let (mut paused_before_the_loss, mut now) = (Liveness::new(PATIENT, 0), 0);
+    let (mut paused_before_the_loss, mut now) = (Liveness::new(LONG_SILENCE, 0), 0);
     pass(&mut paused_before_the_loss, &mut now, 10_000, true);
     paused_before_the_loss.look(60_000);
 
-    let (mut started, mut welcomed) = (Liveness::new(PATIENT, 0), Liveness::new(PATIENT, 0));
+    let (mut started, mut welcomed) = (Liveness::new(LONG_SILENCE, 0), Liveness::new(LONG_SILENCE, 0));
     started.expect(&site(), 0);
     welcomed.welcome(&site(), 0);
     vec![
@@ -276,7 +276,7 @@ fn living_site_becomes_reachable_after_steady_heartbeats() {
 
 #[test]
 fn single_heartbeat_does_not_end_a_loss() {
-    let (mut detector, mut now) = (Liveness::new(PATIENT, 0), 0);
+    let (mut detector, mut now) = (Liveness::new(LONG_SILENCE, 0), 0);
     detector.expect(&site(), 0);
     pass(&mut detector, &mut now, 20_000, false);
     detector.heard(&site(), now);

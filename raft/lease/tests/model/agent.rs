@@ -1,9 +1,9 @@
-//! One process of the cluster's agent: the crate's holder and desk. A case can leave out one of their rules.
+//! One process of the cluster's agent: the crate's holder and grants. A case can leave out one of their rules.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use verbund_lease::{
-    Answer, Desired, Gone, Grant, GuardDesk, Holder, Incarnation, MembershipId, Nonce, Question, Read, Renewal,
+    Answer, Desired, Gone, Grant, GuardGrants, Holder, Incarnation, MembershipId, Nonce, Question, Read, Renewal,
     Stopped, Tick, Voters,
 };
 use verbund_model::NodeId;
@@ -14,7 +14,7 @@ use crate::log::{Log, State, WorkloadLocation, cluster, workload};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Agent {
     pub holder: Holder,
-    pub desk: GuardDesk,
+    pub grants: GuardGrants,
     /// The state that it read last, by its position in the log.
     pub read: Option<usize>,
     pub started: Tick,
@@ -28,7 +28,7 @@ impl Agent {
     pub fn start(incarnation: Incarnation, now: Tick) -> Self {
         Self {
             holder: Holder::start(cluster(), incarnation, now),
-            desk: GuardDesk::new(),
+            grants: GuardGrants::new(),
             read: None,
             started: now,
             answers: BTreeMap::new(),
@@ -42,16 +42,16 @@ impl Agent {
         let read = if self.read.is_none() { Read::Linearizable { begun: now } } else { Read::Followed };
         let desired = self.desired(state, log, case);
         if case.without == Without::NewEpoch && self.forgets_stop(state) {
-            self.desk = GuardDesk::new();
+            self.grants = GuardGrants::new();
         }
         match self.holder.adopt(&desired, read) {
             Ok(()) => {
                 let mut desired = desired;
                 if case.without == Without::Epochs {
-                    // The desk never learns of the stop.
+                    // The grants never learns of the stop.
                     desired.active = BTreeMap::from([(workload(), state.epoch)]);
                 }
-                self.desk.adopt(&desired);
+                self.grants.adopt(&desired);
                 self.read = Some(which);
                 Some(())
             }
@@ -73,7 +73,7 @@ impl Agent {
     }
 
     fn forgets_stop(&self, state: &State) -> bool {
-        matches!(state.location, WorkloadLocation::Here(epoch) if self.desk.runs(&workload()) != Some(epoch))
+        matches!(state.location, WorkloadLocation::Here(epoch) if self.grants.runs(&workload()) != Some(epoch))
     }
 
     pub fn renew(&mut self, now: Tick) -> Option<Renewal> {
@@ -121,7 +121,7 @@ impl Agent {
     }
 
     pub fn grant(&mut self, question: &Question, now: Tick) -> Option<Grant> {
-        self.desk.answer(question, &self.holder, now).ok()
+        self.grants.answer(question, &self.holder, now).ok()
     }
 
     /// Signs a receipt for the stop in the last state that it read.
@@ -133,11 +133,11 @@ impl Agent {
             _ => (Gone::Expired, now),
         };
         if case.without == Without::Epochs {
-            let mut desk = self.desk.clone();
-            desk.adopt(&log.0[self.read?].desired());
-            return desk.may_sign_receipt(&workload(), epoch, gone, &self.holder, at).ok();
+            let mut grants = self.grants.clone();
+            grants.adopt(&log.0[self.read?].desired());
+            return grants.may_sign_receipt(&workload(), epoch, gone, &self.holder, at).ok();
         }
-        self.desk.may_sign_receipt(&workload(), epoch, gone, &self.holder, at).ok()
+        self.grants.may_sign_receipt(&workload(), epoch, gone, &self.holder, at).ok()
     }
 
     /// Returns true if the agent may run the workload without guards.

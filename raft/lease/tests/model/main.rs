@@ -1,4 +1,4 @@
-//! The model check of the lease protocol. stateright runs the crate's own voter, holder, desk, guard and `count` through
+//! The model check of the lease protocol. stateright runs the crate's own voter, holder, grants, guard and `count` through
 //! every order of events within a bound.
 //!
 //! The tests in [`safe`] keep all rules and find no state with two active copies. Each test in [`needed_rules`] leaves out

@@ -17,7 +17,7 @@ use crate::support::keys::Signer;
 
 /// A federation of four sites of four organisations.
 pub struct Land {
-    pub f: Federation,
+    pub federation: Federation,
     /// The Plattformbetreiber of site `ost`.
     pub chef: Signer,
     /// The Plattformbetreiber of the sites `sued` and `west`.
@@ -34,7 +34,7 @@ impl Land {
             chefs.push(f.organisation(organisation));
             f.site(site, organisation, "DE-BY");
         }
-        Self { f, chef, chefs }
+        Self { federation: f, chef, chefs }
     }
 
     /// Returns a federation after one year. Only the keys of these coordinators have not lapsed.
@@ -43,37 +43,37 @@ impl Land {
     }
 
     fn a_year_later(mut self, living: &[usize]) -> Self {
-        self.f.wait_until(START + COORDINATOR_LIFE - 1000);
+        self.federation.wait_until(START + COORDINATOR_LIFE - 1000);
         for number in living {
-            self.f.act(&self.f.coordinator(*number), Command::ProveCoordinator {});
+            self.federation.act(&self.federation.coordinator(*number), Command::ProveCoordinator {});
         }
-        self.f.wait_until(START + COORDINATOR_LIFE + 10_000);
+        self.federation.wait_until(START + COORDINATOR_LIFE + 10_000);
         self
     }
 
     /// Returns the next set, in which two of three new coordinators must agree.
     fn next(&mut self) -> (CoordinatorSet, Vec<Signer>) {
-        let new: Vec<Signer> = (0..3).map(|_| self.f.ring.p384()).collect();
-        let version = self.f.state.federation().value.coordinators.version + 1;
+        let new: Vec<Signer> = (0..3).map(|_| self.federation.ring.p384()).collect();
+        let version = self.federation.state.federation().value.coordinators.version + 1;
         (CoordinatorSet { version, keys: new.iter().map(|one| one.key.clone()).collect(), threshold: 2 }, new)
     }
 
     fn signature(&self, site: &str, set: &CoordinatorSet) -> SiteSignature {
-        self.signed_with(site, &self.f.roots[site], set)
+        self.signed_with(site, &self.federation.roots[site], set)
     }
 
     fn signed_with(&self, site: &str, root: &Signer, set: &CoordinatorSet) -> SiteSignature {
-        let federation = &self.f.state.federation().value;
+        let federation = &self.federation.state.federation().value;
         let binding = appointment_binding(&federation.id, federation.generation, set);
         SiteSignature { site: name(site), signature: Der(root.sign(&binding)) }
     }
 
     fn appoint(&self, sites: &[&str], set: &CoordinatorSet) -> Command {
-        self.f.appoint(sites, set)
+        self.federation.appoint(sites, set)
     }
 
     fn only(&self) -> &Appointment {
-        let mut all = self.f.state.appointments();
+        let mut all = self.federation.state.appointments();
         let first = &all.next().unwrap().value;
         assert!(all.next().is_none());
         first
@@ -81,8 +81,8 @@ impl Land {
 
     /// Returns true if a node can install the appointed coordinators now.
     fn takes_effect(&mut self) -> bool {
-        let (node, appointment) = (self.f.founders.node.clone(), self.only().hash);
-        match self.f.try_to(&node, Command::InstallCoordinators { appointment }) {
+        let (node, appointment) = (self.federation.founders.node.clone(), self.only().hash);
+        match self.federation.try_to(&node, Command::InstallCoordinators { appointment }) {
             Outcome::Accepted(Accepted::Changed { .. }) => true,
             Outcome::Refused(Refusal::Conflict { .. }) => false,
             other => panic!("{other:?}"),
@@ -90,7 +90,7 @@ impl Land {
     }
 
     fn version(&self) -> u64 {
-        self.f.state.federation().value.coordinators.version
+        self.federation.state.federation().value.coordinators.version
     }
 }
 
@@ -111,33 +111,33 @@ fn conflict(refusal: &Refusal, part: &str) {
 fn two_thirds_of_the_sites_appoint_after_seven_days() {
     let mut land = Land::after_a_year(&[0]);
     let (set, new) = land.next();
-    let ada = land.f.ada();
+    let ada = land.federation.ada();
     // Anybody may submit the signatures, because each signature proves itself. Three of four sites are two thirds.
     let two = land.appoint(&["nord", "ost"], &set);
-    let Accepted::Waiting { subject, have: 2, need: 3 } = land.f.act(&ada, two) else { panic!() };
+    let Accepted::Waiting { subject, have: 2, need: 3 } = land.federation.act(&ada, two) else { panic!() };
     assert_eq!((land.only().hash, land.only().effective), (subject, None));
     let third = land.appoint(&["sued"], &set);
-    let silent = land.f.coordinator(2);
+    let silent = land.federation.coordinator(2);
     assert!(
-        matches!(land.f.act(&silent, third), Accepted::Changed { .. }),
+        matches!(land.federation.act(&silent, third), Accepted::Changed { .. }),
         "a lapsed coordinator may submit signatures, too"
     );
-    let at = land.f.state.time() + APPOINTMENT_NOTICE;
+    let at = land.federation.state.time() + APPOINTMENT_NOTICE;
     assert_eq!(land.only().effective, Some(at));
     // A fourth signature does not restart the notice. No node can install the set early.
     let fourth = land.appoint(&["west"], &set);
-    land.f.act(&ada, fourth);
-    land.f.wait_until(at - 1000);
+    land.federation.act(&ada, fourth);
+    land.federation.wait_until(at - 1000);
     assert!(!land.takes_effect());
-    land.f.wait_until(at);
+    land.federation.wait_until(at);
     assert!(land.takes_effect());
-    assert_eq!(land.f.state.federation().value.coordinators, set);
-    assert_eq!((land.f.state.appointments().count(), land.f.state.living_coordinators(at)), (0, 3));
+    assert_eq!(land.federation.state.federation().value.coordinators, set);
+    assert_eq!((land.federation.state.appointments().count(), land.federation.state.living_coordinators(at)), (0, 3));
     // The new coordinators decide now. The old ones no longer do, not even the one whose key had not lapsed.
     let rule = Command::Propose { action: Action::SetPolicy { name: name("neu"), document: document("{}") } };
-    let Accepted::Waiting { subject, .. } = land.f.act(&new[0], rule) else { panic!() };
-    land.f.act(&new[1], Command::Approve { subject });
-    assert!(land.f.state.key(&land.f.coordinator(0).id).unwrap().value.revoked);
+    let Accepted::Waiting { subject, .. } = land.federation.act(&new[0], rule) else { panic!() };
+    land.federation.act(&new[1], Command::Approve { subject });
+    assert!(land.federation.state.key(&land.federation.coordinator(0).id).unwrap().value.revoked);
 }
 
 #[test]
@@ -145,8 +145,8 @@ fn appointment_fails_while_enough_coordinators_are_left() {
     for (living, possible) in [(&[0, 1][..], false), (&[0], true), (&[], true)] {
         let mut land = Land::after_a_year(living);
         let (set, _) = land.next();
-        let (ada, all) = (land.f.ada(), land.appoint(&["nord", "ost", "sued", "west"], &set));
-        match land.f.try_to(&ada, all) {
+        let (ada, all) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued", "west"], &set));
+        match land.federation.try_to(&ada, all) {
             Outcome::Accepted(Accepted::Changed { .. }) => assert!(possible, "{living:?}"),
             Outcome::Refused(refusal) => {
                 assert!(!possible, "{living:?}: {refusal}");
@@ -154,7 +154,7 @@ fn appointment_fails_while_enough_coordinators_are_left() {
             }
             other => panic!("{other:?}"),
         }
-        assert_eq!(land.f.state.appointments().count(), usize::from(possible));
+        assert_eq!(land.federation.state.appointments().count(), usize::from(possible));
     }
 }
 
@@ -162,34 +162,34 @@ fn appointment_fails_while_enough_coordinators_are_left() {
 fn withdrawn_signature_stops_the_appointment() {
     let mut land = Land::after_a_year(&[]);
     let (set, _) = land.next();
-    let (ada, command) = (land.f.ada(), land.appoint(&["nord", "ost", "sued"], &set));
-    land.f.act(&ada, command);
+    let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
+    land.federation.act(&ada, command);
     let (appointment, at) = (land.only().hash, land.only().effective.unwrap());
-    land.f.wait_until(at - 3_600_000);
+    land.federation.wait_until(at - 3_600_000);
     let back = Command::WithdrawAppointment { site: name("ost"), appointment };
     assert!(
-        matches!(land.f.refused(&ada, back.clone()), Refusal::NotAuthorised { .. }),
+        matches!(land.federation.refused(&ada, back.clone()), Refusal::NotAuthorised { .. }),
         "only the site's operator may withdraw its signature"
     );
     // Control: without the withdrawal, the appointment takes effect.
-    let mut untouched = land.f.state.clone();
+    let mut untouched = land.federation.state.clone();
     let chef = land.chef.clone();
-    land.f.act(&chef, back.clone());
+    land.federation.act(&chef, back.clone());
     assert_eq!(land.only().effective, None);
-    land.f.wait_until(at + 1);
+    land.federation.wait_until(at + 1);
     assert!(!land.takes_effect());
     assert_eq!(land.version(), 1);
     // The signature is in the log, so anybody can submit it again, but it no longer counts.
     let again = land.appoint(&["ost"], &set);
-    conflict(&land.f.refused(&ada, again), "took its signature back");
-    assert!(matches!(land.f.act(&chef, back), Accepted::Unchanged { .. }));
+    conflict(&land.federation.refused(&ada, again), "took its signature back");
+    assert!(matches!(land.federation.act(&chef, back), Accepted::Unchanged { .. }));
     // Another site completes the two thirds again, and the notice restarts.
     let fourth = land.appoint(&["west"], &set);
-    land.f.act(&ada, fourth);
-    assert_eq!(land.only().effective, Some(land.f.state.time() + APPOINTMENT_NOTICE));
+    land.federation.act(&ada, fourth);
+    assert_eq!(land.only().effective, Some(land.federation.state.time() + APPOINTMENT_NOTICE));
 
-    std::mem::swap(&mut land.f.state, &mut untouched);
-    land.f.wait_until(at + 2);
+    std::mem::swap(&mut land.federation.state, &mut untouched);
+    land.federation.wait_until(at + 2);
     assert!(land.takes_effect());
     assert_eq!(land.version(), 2);
 }
@@ -198,24 +198,24 @@ fn withdrawn_signature_stops_the_appointment() {
 fn objections_of_enough_coordinators_stop_the_appointment() {
     let mut land = Land::after_a_year(&[0]);
     let (set, _) = land.next();
-    let (ada, command) = (land.f.ada(), land.appoint(&["nord", "ost", "sued"], &set));
-    land.f.act(&ada, command.clone());
+    let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
+    land.federation.act(&ada, command.clone());
     let (appointment, at) = (land.only().hash, land.only().effective.unwrap());
     let object = Command::ObjectToAppointment { appointment };
-    assert!(matches!(land.f.refused(&ada, object.clone()), Refusal::NotAuthorised { .. }));
+    assert!(matches!(land.federation.refused(&ada, object.clone()), Refusal::NotAuthorised { .. }));
     // One objection is not enough. As for exclusions, an objection with a lapsed key counts as well.
     let waiting = Accepted::Waiting { subject: appointment, have: 1, need: 2 };
-    assert_eq!(land.f.act(&land.f.coordinator(0), object.clone()), waiting);
-    assert!(matches!(land.f.act(&land.f.coordinator(0), object.clone()), Accepted::Unchanged { .. }));
-    let mut one = land.f.state.clone();
-    assert!(matches!(land.f.act(&land.f.coordinator(1), object), Accepted::Changed { .. }));
+    assert_eq!(land.federation.act(&land.federation.coordinator(0), object.clone()), waiting);
+    assert!(matches!(land.federation.act(&land.federation.coordinator(0), object.clone()), Accepted::Unchanged { .. }));
+    let mut one = land.federation.state.clone();
+    assert!(matches!(land.federation.act(&land.federation.coordinator(1), object), Accepted::Changed { .. }));
     assert!(land.only().stopped);
-    conflict(&land.f.refused(&ada, command), "stopped");
-    land.f.wait_until(at);
+    conflict(&land.federation.refused(&ada, command), "stopped");
+    land.federation.wait_until(at);
     assert!(!land.takes_effect());
     // Control: with only one objection, the appointment takes effect.
-    std::mem::swap(&mut land.f.state, &mut one);
-    land.f.wait_until(at + 1);
+    std::mem::swap(&mut land.federation.state, &mut one);
+    land.federation.wait_until(at + 1);
     assert!(land.takes_effect());
 }
 
@@ -223,39 +223,39 @@ fn objections_of_enough_coordinators_stop_the_appointment() {
 fn only_the_sites_root_can_sign_an_appointment() {
     let mut land = Land::after_a_year(&[]);
     let (set, _) = land.next();
-    let ada = land.f.ada();
+    let ada = land.federation.ada();
     let bring = |signature| Command::AppointCoordinators { coordinators: set.clone(), signatures: vec![signature] };
-    let (root, issuing) = (land.f.roots["nord"].clone(), land.f.founders.issuing.signer.clone());
+    let (root, issuing) = (land.federation.roots["nord"].clone(), land.federation.founders.issuing.signer.clone());
     let other = CoordinatorSet { threshold: 3, ..set.clone() };
-    let federation = land.f.state.federation().value.clone();
+    let federation = land.federation.state.federation().value.clone();
     let of_generation = appointment_binding(&federation.id, 1, &set);
     let signature = |bytes: Vec<u8>| SiteSignature { site: name("nord"), signature: Der(bytes) };
     for wrong in [
         land.signed_with("ost", &root, &set),
         land.signed_with("nord", &issuing, &set),
-        land.signed_with("nord", &land.f.founders.node, &set),
+        land.signed_with("nord", &land.federation.founders.node, &set),
         land.signature("nord", &other),
         signature(root.sign(&of_generation)),
         signature(Vec::new()),
     ] {
-        let refusal = land.f.refused(&ada, bring(wrong));
+        let refusal = land.federation.refused(&ada, bring(wrong));
         assert!(matches!(&refusal, Refusal::Invalid { field, .. } if field.starts_with("signatures.")), "{refusal:?}");
     }
     let nowhere = SiteSignature { site: name("nirgends"), ..land.signature("nord", &set) };
-    assert!(matches!(land.f.refused(&ada, bring(nowhere)), Refusal::NotFound { .. }));
-    assert_eq!(land.f.state.appointments().count(), 0);
+    assert!(matches!(land.federation.refused(&ada, bring(nowhere)), Refusal::NotFound { .. }));
+    assert_eq!(land.federation.state.appointments().count(), 0);
     let good = land.signature("nord", &set);
-    assert!(matches!(land.f.act(&ada, bring(good.clone())), Accepted::Waiting { have: 1, need: 3, .. }));
-    assert!(matches!(land.f.act(&ada, bring(good)), Accepted::Unchanged { .. }));
+    assert!(matches!(land.federation.act(&ada, bring(good.clone())), Accepted::Waiting { have: 1, need: 3, .. }));
+    assert!(matches!(land.federation.act(&ada, bring(good)), Accepted::Unchanged { .. }));
 }
 
 #[test]
 fn invalid_coordinator_sets_cannot_be_appointed() {
     let mut land = Land::after_a_year(&[0]);
-    let ada = land.f.ada();
+    let ada = land.federation.ada();
     let (set, _) = land.next();
-    let user = land.f.ring.p256().key;
-    let lapsed = land.f.coordinator(1).key;
+    let user = land.federation.ring.p256().key;
+    let lapsed = land.federation.coordinator(1).key;
     let with = |key: &verbund_model::PublicKey| {
         let keys = [&set.keys[..2], std::slice::from_ref(key)].concat();
         CoordinatorSet { keys, ..set.clone() }
@@ -268,46 +268,46 @@ fn invalid_coordinator_sets_cannot_be_appointed() {
         (with(&lapsed), "key-lapsed"),
     ] {
         let command = land.appoint(&["nord"], &wrong);
-        assert_eq!(land.f.refused(&ada, command).name(), refusal, "{wrong:?}");
+        assert_eq!(land.federation.refused(&ada, command).name(), refusal, "{wrong:?}");
     }
     let none = Command::AppointCoordinators { coordinators: set.clone(), signatures: vec![] };
-    assert_eq!(land.f.refused(&ada, none).name(), "invalid");
+    assert_eq!(land.federation.refused(&ada, none).name(), "invalid");
     let many = vec![land.signature("nord", &set); MAX_SITE_SIGNATURES as usize + 1];
     let many = Command::AppointCoordinators { coordinators: set.clone(), signatures: many };
-    assert_eq!(land.f.refused(&ada, many).name(), "too-large");
+    assert_eq!(land.federation.refused(&ada, many).name(), "too-large");
 }
 
 /// A coordinator whose key has not lapsed may stay in the set.
 #[test]
 fn appointment_renews_a_kept_key() {
     let mut land = Land::after_a_year(&[0]);
-    let ada = land.f.ada();
+    let ada = land.federation.ada();
     let (set, _) = land.next();
-    let keys = [&set.keys[..2], &[land.f.coordinator(0).key]].concat();
+    let keys = [&set.keys[..2], &[land.federation.coordinator(0).key]].concat();
     let kept = CoordinatorSet { keys, ..set };
     let command = land.appoint(&["nord", "ost", "sued"], &kept);
-    land.f.act(&ada, command);
-    land.f.wait_until(land.only().effective.unwrap());
+    land.federation.act(&ada, command);
+    land.federation.wait_until(land.only().effective.unwrap());
     assert!(land.takes_effect());
-    let now = land.f.state.time();
-    assert!(land.f.state.coordinators().all(|life| life.proven == now));
-    assert!(!land.f.state.key(&land.f.coordinator(0).id).unwrap().value.revoked);
+    let now = land.federation.state.time();
+    assert!(land.federation.state.coordinators().all(|life| life.proven == now));
+    assert!(!land.federation.state.key(&land.federation.coordinator(0).id).unwrap().value.revoked);
 }
 
 #[test]
 fn pending_appointments_are_limited_per_site() {
     let mut land = Land::after_a_year(&[]);
-    let ada = land.f.ada();
+    let ada = land.federation.ada();
     for _ in 0..MAX_APPOINTMENTS {
         let (set, _) = land.next();
         let command = land.appoint(&["nord"], &set);
-        land.f.act(&ada, command);
+        land.federation.act(&ada, command);
     }
     let (set, _) = land.next();
     let command = land.appoint(&["nord"], &set);
-    assert_eq!(land.f.refused(&ada, command).name(), "too-large");
+    assert_eq!(land.federation.refused(&ada, command).name(), "too-large");
     let command = land.appoint(&["ost"], &set);
-    land.f.act(&ada, command);
+    land.federation.act(&ada, command);
 }
 
 /// The last coordinator, or a thief with that key, must not choose who appoints the next one.
@@ -315,23 +315,24 @@ fn pending_appointments_are_limited_per_site() {
 fn last_coordinator_cannot_suspend_organisations() {
     for (living, may) in [(&[0, 1][..], true), (&[0], false)] {
         let mut land = Land::after_a_year(living);
-        let outcome = land.f.try_to(&land.f.coordinator(0), Command::SuspendOrganisation { name: name("b") });
+        let outcome =
+            land.federation.try_to(&land.federation.coordinator(0), Command::SuspendOrganisation { name: name("b") });
         assert_eq!(matches!(outcome, Outcome::Accepted(_)), may, "{outcome:?}");
     }
     // The signature of a suspended site still counts.
     let mut land = Land::after_a_year(&[0]);
-    land.f.act(&land.f.coordinator(0), Command::SuspendSite { name: name("ost") });
+    land.federation.act(&land.federation.coordinator(0), Command::SuspendSite { name: name("ost") });
     let (set, _) = land.next();
-    let (ada, command) = (land.f.ada(), land.appoint(&["nord", "ost", "sued"], &set));
-    assert!(matches!(land.f.act(&ada, command), Accepted::Changed { .. }));
+    let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
+    assert!(matches!(land.federation.act(&ada, command), Accepted::Changed { .. }));
 }
 
 #[test]
 fn excluded_sites_do_not_count_for_an_appointment() {
     let mut land = Land::after_a_year(&[]);
     let (set, _) = land.next();
-    let (ada, command) = (land.f.ada(), land.appoint(&["nord", "ost", "sued"], &set));
-    land.f.act(&ada, command.clone());
+    let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
+    land.federation.act(&ada, command.clone());
     let at = land.only().effective.unwrap();
     let exclude = |f: &Federation, site: &str, after: Option<(u64, Hash)>| {
         let order: Order = f.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
@@ -339,21 +340,21 @@ fn excluded_sites_do_not_count_for_an_appointment() {
         let hash = verbund_identity::sha256(&directive.to_payload());
         (Command::RecordDirective { directive: signed_by(&directive, &[f.coordinator(1), f.coordinator(2)]) }, hash)
     };
-    let node = land.f.founders.node.clone();
-    let (record, first) = exclude(&land.f, "ost", None);
-    land.f.act(&node, record);
+    let node = land.federation.founders.node.clone();
+    let (record, first) = exclude(&land.federation, "ost", None);
+    land.federation.act(&node, record);
     // Two of the three remaining sites are still two thirds.
-    assert_eq!(land.f.state.support(land.only()), (2, 2));
-    let (record, _) = exclude(&land.f, "sued", Some((1, first)));
-    land.f.act(&node, record);
-    assert_eq!(land.f.state.support(land.only()), (1, 2));
-    land.f.wait_until(at);
+    assert_eq!(land.federation.state.support(land.only()), (2, 2));
+    let (record, _) = exclude(&land.federation, "sued", Some((1, first)));
+    land.federation.act(&node, record);
+    assert_eq!(land.federation.state.support(land.only()), (1, 2));
+    land.federation.wait_until(at);
     assert!(!land.takes_effect());
-    assert!(matches!(land.f.refused(&ada, command), Refusal::Excluded { .. }));
+    assert!(matches!(land.federation.refused(&ada, command), Refusal::Excluded { .. }));
     // Another site completes the two thirds again, and the notice restarts.
     let west = land.appoint(&["west"], &set);
-    land.f.act(&ada, west);
-    assert_eq!(land.only().effective, Some(land.f.state.time() + APPOINTMENT_NOTICE));
+    land.federation.act(&ada, west);
+    assert_eq!(land.only().effective, Some(land.federation.state.time() + APPOINTMENT_NOTICE));
 }
 
 /// Site roots are hard to reach, so their signatures stay valid while lapsed keys are removed from the set.
@@ -361,20 +362,20 @@ fn excluded_sites_do_not_count_for_an_appointment() {
 fn appointment_survives_the_removal_of_lapsed_keys() {
     let mut land = Land::after_a_year(&[]);
     let (set, _) = land.next();
-    let (ada, first) = (land.f.ada(), land.appoint(&["nord", "ost"], &set));
-    land.f.act(&ada, first);
-    land.f.wait_until(START + COORDINATOR_LIFE + COORDINATOR_GRACE + 1);
-    let node = land.f.founders.node.clone();
+    let (ada, first) = (land.federation.ada(), land.appoint(&["nord", "ost"], &set));
+    land.federation.act(&ada, first);
+    land.federation.wait_until(START + COORDINATOR_LIFE + COORDINATOR_GRACE + 1);
+    let node = land.federation.founders.node.clone();
     for number in 0..3 {
-        land.f.act(&node, Command::RetireCoordinator { key: land.f.coordinator(number).id });
+        land.federation.act(&node, Command::RetireCoordinator { key: land.federation.coordinator(number).id });
     }
-    let left = &land.f.state.federation().value.coordinators;
+    let left = &land.federation.state.federation().value.coordinators;
     assert_eq!((left.version, left.keys.len()), (4, 0));
     let third = land.appoint(&["sued"], &set);
-    assert!(matches!(land.f.act(&ada, third), Accepted::Changed { .. }));
-    land.f.wait_until(land.only().effective.unwrap());
+    assert!(matches!(land.federation.act(&ada, third), Accepted::Changed { .. }));
+    land.federation.wait_until(land.only().effective.unwrap());
     assert!(land.takes_effect());
-    let new = &land.f.state.federation().value.coordinators;
+    let new = &land.federation.state.federation().value.coordinators;
     assert_eq!((new.version, &new.keys), (5, &set.keys));
 }
 
@@ -382,31 +383,31 @@ fn appointment_survives_the_removal_of_lapsed_keys() {
 #[test]
 fn user_cannot_take_over_an_appointed_key() {
     let mut land = Land::new();
-    let node = land.f.founders.node.clone();
-    land.f.act(&node, crate::crypto::everything());
+    let node = land.federation.founders.node.clone();
+    land.federation.act(&node, crate::crypto::everything());
     // This is only possible where users may have keys of the coordinators' algorithm.
     let authors = vec![Algorithm::P384, Algorithm::P256];
     let profile = CryptoProfile { version: 2, authors, ..CryptoProfile::default() };
     let set = crate::crypto::set(&profile, &[NodeId(2), NodeId(3), NodeId(4)]);
-    let Accepted::Waiting { subject, .. } = land.f.act(&land.f.coordinator(0), set) else { panic!() };
-    land.f.act(&land.f.coordinator(1), Command::Approve { subject });
+    let Accepted::Waiting { subject, .. } = land.federation.act(&land.federation.coordinator(0), set) else { panic!() };
+    land.federation.act(&land.federation.coordinator(1), Command::Approve { subject });
     let mut land = land.a_year_later(&[]);
     let (set, new) = land.next();
-    let (ada, command) = (land.f.ada(), land.appoint(&["nord", "ost", "sued"], &set));
-    land.f.act(&ada, command);
+    let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
+    land.federation.act(&ada, command);
     let take = Command::AddUserKey { organisation: name("kost"), user: name("ada"), key: new[0].key.clone() };
-    land.f.act(&ada, take);
-    land.f.wait_until(land.only().effective.unwrap());
+    land.federation.act(&ada, take);
+    land.federation.wait_until(land.only().effective.unwrap());
     assert!(land.takes_effect());
-    assert_eq!(land.f.state.key(&new[0].id).unwrap().value.owner, KeyOwner::Coordinator);
-    land.f.act(&new[0], Command::ProveCoordinator {});
+    assert_eq!(land.federation.state.key(&new[0].id).unwrap().value.owner, KeyOwner::Coordinator);
+    land.federation.act(&new[0], Command::ProveCoordinator {});
 }
 
 #[test]
 fn appointment_file_round_trips() {
     let mut land = Land::new();
     let (coordinators, _) = land.next();
-    let federation = &land.f.state.federation().value;
+    let federation = &land.federation.state.federation().value;
     let mut file = AppointmentFile {
         federation: federation.id,
         generation: federation.generation,

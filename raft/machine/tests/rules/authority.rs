@@ -10,7 +10,7 @@ use verbund_model::resource::{
 };
 use verbund_model::{Accepted, ClusterName, Command, Refusal, TicketName};
 
-use crate::country::{Country, apply, ended, observation, spec, unreachable, workload};
+use crate::scenario::{Scenario, apply, ended, observation, spec, unreachable, workload};
 use crate::support::build::{START, name};
 
 use CopyRole::{Active, Standby as Reserved};
@@ -35,19 +35,19 @@ fn turn_of_the_year() -> Maintenance {
 }
 
 struct Scene {
-    country: Country,
+    scenario: Scenario,
     active: String,
     standby: String,
 }
 
 impl Scene {
     fn new(wanted: WorkloadSpec) -> Self {
-        let mut country = Country::new();
-        let ada = country.ada();
-        country.f.act(&ada, apply("w", wanted));
-        let copies = country.placement("w").copies;
+        let mut scenario = Scenario::new();
+        let ada = scenario.ada();
+        scenario.federation.act(&ada, apply("w", wanted));
+        let copies = scenario.placement("w").copies;
         let of = |role| copies.iter().find(|copy| copy.role == role).unwrap().cluster.to_string();
-        Self { active: of(Active), standby: of(Reserved), country }
+        Self { active: of(Active), standby: of(Reserved), scenario }
     }
 
     fn relocate(&self, emergency: Option<&str>) -> Command {
@@ -56,34 +56,36 @@ impl Scene {
     }
 
     fn organisation(&mut self, maintenance: Maintenance) {
-        let ada = self.country.ada();
-        self.country.f.act(&ada, Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance });
+        let ada = self.scenario.ada();
+        self.scenario
+            .federation
+            .act(&ada, Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance });
     }
 
     /// Sets the windows and freezes of the cluster's site.
     fn site(&mut self, cluster: &str, maintenance: Maintenance) {
         let site = cluster.trim_start_matches("c-");
         let number = ["nord", "site-b", "site-c"].iter().position(|known| *known == site).unwrap();
-        let chef = self.country.chefs[number].clone();
-        self.country.f.act(&chef, Command::SetSiteMaintenance { site: name(site), maintenance });
+        let chef = self.scenario.chefs[number].clone();
+        self.scenario.federation.act(&chef, Command::SetSiteMaintenance { site: name(site), maintenance });
     }
 
     fn refused(&mut self, command: Command) -> Refusal {
-        let ada = self.country.ada();
-        self.country.refused_everywhere(&ada, command)
+        let ada = self.scenario.ada();
+        self.scenario.refused_everywhere(&ada, command)
     }
 
     fn act(&mut self, command: Command) -> Accepted {
-        let ada = self.country.ada();
-        self.country.f.act(&ada, command)
+        let ada = self.scenario.ada();
+        self.scenario.federation.act(&ada, command)
     }
 
     fn incidents(&self) -> Vec<Incident> {
-        self.country.f.state.incidents().map(|held| held.value.clone()).collect()
+        self.scenario.federation.state.incidents().map(|held| held.value.clone()).collect()
     }
 
     fn change(&self) -> ChangeTicket {
-        self.country.f.state.change(&self.country.placement("w").change).unwrap().value.clone()
+        self.scenario.federation.state.change(&self.scenario.placement("w").change).unwrap().value.clone()
     }
 }
 
@@ -102,16 +104,16 @@ fn a_planned_move_waits_for_its_window() {
         Refusal::NotNow { .. }
     ));
     // The dry run reports the closed window as well, but still shows the plan.
-    let dry = scene.country.f.state.move_dry_run(
+    let dry = scene.scenario.federation.state.move_dry_run(
         &workload("w"),
         Cause::Relocate,
         Some(name(&scene.standby)),
-        scene.country.f.clock,
+        scene.scenario.federation.clock,
     );
     let dry = dry.unwrap();
     assert!(dry.plan.changed && matches!(dry.closed, Some(Refusal::NotNow { .. })));
     // Once the window is open, the move is an ordinary change.
-    scene.country.f.wait_until(opens);
+    scene.scenario.federation.wait_until(opens);
     scene.act(scene.relocate(None));
     assert_eq!((scene.change().kind, scene.change().closed), (ChangeKind::Normal, true));
 }
@@ -160,8 +162,8 @@ fn failover_ignores_a_freeze_but_names_it() {
     scene.act(open(name("jederzeit")));
     scene.organisation(turn_of_the_year());
     let (active, standby) = (scene.active.clone(), scene.standby.clone());
-    scene.country.find(&ended(&active, 1));
-    assert_eq!(scene.country.active("w")[0].cluster, name(&standby));
+    scene.scenario.find(&ended(&active, 1));
+    assert_eq!(scene.scenario.active("w")[0].cluster, name(&standby));
     // A standard change that was approved before does not cover a freeze.
     let change = scene.change();
     assert_eq!((change.kind, change.closed), (ChangeKind::Emergency, false));
@@ -195,7 +197,7 @@ fn due_move_waits_for_its_window() {
     let mut wanted = WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) };
     wanted.requirements.evidence = [EvidenceKind::C5].into();
     wanted.standby = None;
-    let mut country = Country::new();
+    let mut scenario = Scenario::new();
     let until = |days: u64| START + days * 24 * HOUR;
     for (number, site) in ["nord", "site-b", "site-c"].iter().enumerate() {
         let evidence = Evidence {
@@ -206,27 +208,27 @@ fn due_move_waits_for_its_window() {
             document: verbund_model::Hash([1; 32]),
             valid_until: if number == 0 { until(1) } else { until(400) },
         };
-        let chef = country.chefs[number].clone();
-        country.f.act(&chef, Command::ApplyEvidence { evidence });
+        let chef = scenario.chefs[number].clone();
+        scenario.federation.act(&chef, Command::ApplyEvidence { evidence });
     }
     wanted.requirements.sites = [name("nord")].into();
-    let ada = country.ada();
-    country.f.act(&ada, apply("w", wanted.clone()));
+    let ada = scenario.ada();
+    scenario.federation.act(&ada, apply("w", wanted.clone()));
     wanted.requirements.sites = [].into();
-    country.f.act(&ada, apply("w", wanted));
-    assert_eq!(country.copies("w"), [("c-nord".to_owned(), Active, 1)]);
+    scenario.federation.act(&ada, apply("w", wanted));
+    assert_eq!(scenario.copies("w"), [("c-nord".to_owned(), Active, 1)]);
     // On Friday, the evidence has expired. The workload must leave the site, but waits for the window.
-    country.f.wait_until(until(1) + HOUR);
-    let now = country.f.clock;
-    assert!(country.f.state.ended_between(START, now).contains(&workload("w")));
-    assert!(country.f.state.is_due(&workload("w"), now));
-    let node = country.node(0);
-    country.f.act(&node, Command::Replan { workload: workload("w") });
-    assert_eq!(country.placement("w").waiting, Some(Waiting::Window));
-    assert_eq!(country.copies("w"), [("c-nord".to_owned(), Active, 1)]);
+    scenario.federation.wait_until(until(1) + HOUR);
+    let now = scenario.federation.clock;
+    assert!(scenario.federation.state.ended_between(START, now).contains(&workload("w")));
+    assert!(scenario.federation.state.is_due(&workload("w"), now));
+    let node = scenario.node(0);
+    scenario.federation.act(&node, Command::Replan { workload: workload("w") });
+    assert_eq!(scenario.placement("w").waiting, Some(Waiting::Window));
+    assert_eq!(scenario.copies("w"), [("c-nord".to_owned(), Active, 1)]);
     // It stays on the list of workloads to check, but nothing is due.
-    assert!(country.f.state.restless().any(|name| *name == workload("w")));
-    assert!(!country.f.state.is_due(&workload("w"), now));
+    assert!(scenario.federation.state.restless().any(|name| *name == workload("w")));
+    assert!(!scenario.federation.state.is_due(&workload("w"), now));
     // A freeze delays the move further. Long after the evidence expired, the window opens and the move is due.
     let maintenance = Maintenance {
         windows: vec![],
@@ -236,16 +238,16 @@ fn due_move_waits_for_its_window() {
             reason: "Umbau".to_owned(),
         }],
     };
-    country.f.act(&ada, Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance });
+    scenario.federation.act(&ada, Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance });
     let opens = until(23) + 21 * HOUR;
-    let due = |now| country.f.state.is_due(&workload("w"), now);
+    let due = |now| scenario.federation.state.is_due(&workload("w"), now);
     assert!(!due(until(9) + 22 * HOUR) && !due(opens - 1) && due(opens));
-    country.f.wait_until(opens);
-    country.f.act(&node, Command::Replan { workload: workload("w") });
-    let placement = country.placement("w");
+    scenario.federation.wait_until(opens);
+    scenario.federation.act(&node, Command::Replan { workload: workload("w") });
+    let placement = scenario.placement("w");
     assert!(placement.target.is_some() && placement.waiting != Some(Waiting::Window));
     assert_eq!(placement.cause, Cause::EvidenceExpired);
-    let change = &country.f.state.change(&placement.change).unwrap().value;
+    let change = &scenario.federation.state.change(&placement.change).unwrap().value;
     assert_eq!((change.kind, change.closed), (ChangeKind::Emergency, false));
 }
 
@@ -253,19 +255,19 @@ fn due_move_waits_for_its_window() {
 fn failover_with_ask_awaits_a_decision() {
     let mut scene = Scene::new(WorkloadSpec { rpo: 30, ..guarded(FailoverAuthority::Ask) });
     let (active, standby) = (scene.active.clone(), scene.standby.clone());
-    scene.country.find(&ended(&active, 1));
+    scene.scenario.find(&ended(&active, 1));
     let incidents = scene.incidents();
     let awaited = incidents[0].awaits.unwrap();
-    assert_eq!((incidents.len(), awaited.rpo, awaited.since), (1, 30, scene.country.f.state.time()));
+    assert_eq!((incidents.len(), awaited.rpo, awaited.since), (1, 30, scene.scenario.federation.state.time()));
     assert!(incidents[0].reason.contains("is silent, and its site is there"), "{}", incidents[0].reason);
     // The failover never becomes due without a decision.
-    assert!(!scene.country.f.state.is_due(&workload("w"), scene.country.f.clock + 30 * 24 * HOUR));
+    assert!(!scene.scenario.federation.state.is_due(&workload("w"), scene.scenario.federation.clock + 30 * 24 * HOUR));
     scene.act(Command::Failover { workload: workload("w"), to: None, accept_loss: false });
-    assert_eq!(scene.country.active("w")[0].cluster, name(&standby));
+    assert_eq!(scene.scenario.active("w")[0].cluster, name(&standby));
     // The decision is made. The incident stays open until the old copy is known to be gone.
     let after = scene.incidents();
     assert_eq!((after[0].awaits, after[0].resolved), (None, false));
-    scene.country.receipt("w", &active, 1);
+    scene.scenario.receipt("w", &active, 1);
     assert!(scene.incidents()[0].resolved);
 }
 
@@ -273,40 +275,41 @@ fn failover_with_ask_awaits_a_decision() {
 fn manual_failover_opens_an_incident_that_awaits_nothing() {
     let mut scene = Scene::new(guarded(FailoverAuthority::Manual));
     let active = scene.active.clone();
-    scene.country.find(&ended(&active, 1));
-    assert_eq!(scene.country.placement("w").waiting, Some(Waiting::Person));
+    scene.scenario.find(&ended(&active, 1));
+    assert_eq!(scene.scenario.placement("w").waiting, Some(Waiting::Person));
     let incidents = scene.incidents();
     assert_eq!((incidents.len(), incidents[0].awaits, incidents[0].resolved), (1, None, false));
-    assert!(!scene.country.f.state.is_due(&workload("w"), scene.country.f.clock + 30 * 24 * HOUR));
+    assert!(!scene.scenario.federation.state.is_due(&workload("w"), scene.scenario.federation.clock + 30 * 24 * HOUR));
 }
 
 #[test]
 fn silent_agent_opens_incidents_for_parallel_workloads() {
-    let mut country = Country::new();
-    let ada = country.ada();
-    country.f.act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None)));
-    let cluster = country.copies("p")[0].0.clone();
-    country.find(&ended(&cluster, 1));
-    let of = |country: &Country| country.f.state.incidents().map(|held| held.value.clone()).collect::<Vec<_>>();
-    let incidents = of(&country);
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
+    scenario.federation.act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None)));
+    let cluster = scenario.copies("p")[0].0.clone();
+    scenario.find(&ended(&cluster, 1));
+    let of =
+        |scenario: &Scenario| scenario.federation.state.incidents().map(|held| held.value.clone()).collect::<Vec<_>>();
+    let incidents = of(&scenario);
     assert_eq!((incidents.len(), incidents[0].cluster.to_string(), incidents[0].resolved), (1, cluster.clone(), false));
-    assert_eq!(country.copies("p"), [(cluster.clone(), Active, 1)], "the workload must keep running");
+    assert_eq!(scenario.copies("p"), [(cluster.clone(), Active, 1)], "the workload must keep running");
     // The agent is back.
     let open = Command::OpenLease { cluster: name(&cluster), generation: 2, refusal: None };
-    let node = country.node(1);
-    country.f.act(&node, open);
-    assert!(of(&country)[0].resolved);
+    let node = scenario.node(1);
+    scenario.federation.act(&node, open);
+    assert!(of(&scenario)[0].resolved);
 }
 
 #[test]
 fn repeated_impairment_opens_one_incident() {
     let mut scene = Scene::new(guarded(AUTOMATIC));
     let cluster: ClusterName = name(&scene.active.clone());
-    let agent = scene.country.agent(cluster.as_str());
+    let agent = scene.scenario.agent(cluster.as_str());
     let say = |scene: &mut Scene, words: &str, measured: u64| {
         let mut observation = observation(true, words);
         observation.measured = measured;
-        scene.country.f.act(&agent, Command::Observe { cluster: cluster.clone(), observation });
+        scene.scenario.federation.act(&agent, Command::Observe { cluster: cluster.clone(), observation });
     };
     say(&mut scene, "kein Speicher", 10);
     let open = |scene: &Scene| scene.incidents().into_iter().filter(|incident| !incident.resolved).collect::<Vec<_>>();
@@ -314,8 +317,8 @@ fn repeated_impairment_opens_one_incident() {
     assert!(incident.reason.contains("kein Speicher"));
     // Only the workload's operator may close the incident. It stays closed until another problem is reported.
     let close = Command::CloseIncident { name: incident.name.clone() };
-    let other = scene.country.chefs[1].clone();
-    assert!(matches!(scene.country.refused_everywhere(&other, close.clone()), Refusal::NotAuthorised { .. }));
+    let other = scene.scenario.chefs[1].clone();
+    assert!(matches!(scene.scenario.refused_everywhere(&other, close.clone()), Refusal::NotAuthorised { .. }));
     assert!(matches!(scene.act(close.clone()), Accepted::Changed { .. }));
     assert!(matches!(scene.act(close), Accepted::Unchanged { .. }));
     say(&mut scene, "kein Speicher", 20);
@@ -337,11 +340,11 @@ fn lost_site_opens_an_incident_for_each_workload() {
         let incidents = scene.incidents().into_iter();
         incidents.map(|incident| (incident.workload.to_string(), incident.reason)).collect::<BTreeSet<_>>()
     };
-    scene.country.find(&unreachable(&site, 0));
+    scene.scenario.find(&unreachable(&site, 0));
     let first = ("p".to_owned(), format!("site {site} was found lost"));
     assert_eq!(told(&scene), [first.clone()].into());
     // The exclusive workload gets its incident only when its lease has ended.
-    scene.country.find(&ended(&active, 1));
+    scene.scenario.find(&ended(&active, 1));
     let second =
         format!("the agent of cluster {active} is silent, and its site is lost: generation 1 of its lease has ended");
     assert_eq!(told(&scene), [first, ("w".to_owned(), second)].into());
@@ -351,26 +354,26 @@ fn lost_site_opens_an_incident_for_each_workload() {
 #[test]
 fn incidents_are_opened_in_batches() {
     const BATCH: usize = 64;
-    let mut country = Country::new();
-    let ada = country.ada();
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
     let mut wanted = spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None);
     wanted.requirements.sites = [name("nord")].into();
     wanted.requirements.amounts.cpu_millis = 10;
     let names: Vec<String> = (0..2 * BATCH + 3).map(|number| format!("p-{number:03}")).collect();
     for workload in &names {
-        country.f.act(&ada, apply(workload, wanted.clone()));
+        scenario.federation.act(&ada, apply(workload, wanted.clone()));
     }
-    let before: Vec<_> = country.f.state.placements().cloned().collect();
-    country.find(&ended("c-nord", 1));
-    let verdict = country.f.state.verdicts().last().unwrap().value.index;
-    let mut told = vec![country.f.state.incidents().count()];
-    let node = country.node(1);
-    while country.f.state.verdicts().any(|held| !held.value.remaining.is_empty()) {
-        country.f.act(&node, Command::PlanNext { verdict });
-        told.push(country.f.state.incidents().count());
+    let before: Vec<_> = scenario.federation.state.placements().cloned().collect();
+    scenario.find(&ended("c-nord", 1));
+    let verdict = scenario.federation.state.verdicts().last().unwrap().value.index;
+    let mut told = vec![scenario.federation.state.incidents().count()];
+    let node = scenario.node(1);
+    while scenario.federation.state.verdicts().any(|held| !held.value.remaining.is_empty()) {
+        scenario.federation.act(&node, Command::PlanNext { verdict });
+        told.push(scenario.federation.state.incidents().count());
     }
     assert_eq!(told, [BATCH, 2 * BATCH, names.len()]);
-    assert!(before.iter().eq(country.f.state.placements()), "the workloads must stay where they are");
+    assert!(before.iter().eq(scenario.federation.state.placements()), "the workloads must stay where they are");
 }
 
 #[test]
@@ -410,12 +413,12 @@ fn invalid_windows_and_freezes_are_refused() {
     let refusal = scene.refused(Command::SetOrganisationMaintenance { organisation, maintenance: many });
     assert!(matches!(refusal, Refusal::TooLarge { .. }));
     // Only users of the organisation or the site may set them.
-    let other = scene.country.chefs[1].clone();
+    let other = scene.scenario.chefs[1].clone();
     for command in [
         Command::SetOrganisationMaintenance { organisation: name("kost"), maintenance: saturday_night() },
         Command::SetSiteMaintenance { site: name("nord"), maintenance: saturday_night() },
     ] {
-        assert!(matches!(scene.country.refused_everywhere(&other, command.clone()), Refusal::NotAuthorised { .. }));
+        assert!(matches!(scene.scenario.refused_everywhere(&other, command.clone()), Refusal::NotAuthorised { .. }));
         assert!(matches!(scene.act(command.clone()), Accepted::Changed { .. }));
         assert!(matches!(scene.act(command), Accepted::Unchanged { .. }));
     }

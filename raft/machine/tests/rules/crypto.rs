@@ -16,7 +16,7 @@ use crate::support::keys::{Signer, TestVerifier};
 
 /// A federation with three nodes of three organisations, and everyone's keys.
 struct Three {
-    f: Federation,
+    federation: Federation,
     nodes: Vec<(NodeId, Signer)>,
 }
 
@@ -49,7 +49,7 @@ impl Three {
         }
         let voters: Vec<NodeId> = nodes.iter().map(|(id, _)| *id).collect();
         f.members(&[&voters], &[]);
-        Self { f, nodes }
+        Self { federation: f, nodes }
     }
 
     fn id(&self, number: usize) -> NodeId {
@@ -58,25 +58,25 @@ impl Three {
 
     fn act_as(&mut self, number: usize, command: Command) -> Accepted {
         let author = self.nodes[number].1.clone();
-        self.f.act(&author, command)
+        self.federation.act(&author, command)
     }
 
     /// Carries out a command with the approval of two coordinators.
     #[track_caller]
     fn agree(&mut self, command: Command) {
-        let subject = match self.f.act(&self.f.coordinator(0), command) {
+        let subject = match self.federation.act(&self.federation.coordinator(0), command) {
             Accepted::Waiting { subject, .. } => subject,
             other => panic!("{other:?}"),
         };
-        let second = self.f.act(&self.f.coordinator(1), Command::Approve { subject });
+        let second = self.federation.act(&self.federation.coordinator(1), Command::Approve { subject });
         assert!(matches!(second, Accepted::Changed { .. }), "{second:?}");
     }
 
     #[track_caller]
     fn refused(&mut self, command: Command) -> Refusal {
-        let before = self.f.state.crypto_profile();
-        let refusal = self.f.refused(&self.f.coordinator(0), command);
-        assert_eq!(self.f.state.crypto_profile(), before);
+        let before = self.federation.state.crypto_profile();
+        let refusal = self.federation.refused(&self.federation.coordinator(0), command);
+        assert_eq!(self.federation.state.crypto_profile(), before);
         refusal
     }
 }
@@ -87,15 +87,15 @@ fn profile_can_only_be_raised() {
     for number in 0..3 {
         three.act_as(number, everything());
     }
-    assert_eq!(three.f.state.crypto_profile(), CryptoProfile::default());
-    assert!(three.f.state.list(Kind::CryptoProfile, None, 9).is_empty());
+    assert_eq!(three.federation.state.crypto_profile(), CryptoProfile::default());
+    assert!(three.federation.state.list(Kind::CryptoProfile, None, 9).is_empty());
     three.agree(set(&hybrid_only(2), &[]));
-    assert_eq!(three.f.state.crypto_profile(), hybrid_only(2));
-    let since = three.f.state.crypto_profile_of(&2).unwrap().version;
-    assert_eq!(since, three.f.state.applied().index);
+    assert_eq!(three.federation.state.crypto_profile(), hybrid_only(2));
+    let since = three.federation.state.crypto_profile_of(&2).unwrap().version;
+    assert_eq!(since, three.federation.state.applied().index);
     // The entry that set the profile was itself judged by the previous profile.
-    assert_eq!(three.f.state.crypto_profile_at(since), CryptoProfile::default());
-    assert_eq!(three.f.state.crypto_profile_at(since + 1), hybrid_only(2));
+    assert_eq!(three.federation.state.crypto_profile_at(since), CryptoProfile::default());
+    assert_eq!(three.federation.state.crypto_profile_at(since + 1), hybrid_only(2));
 
     let back = CryptoProfile { version: 3, ..CryptoProfile::default() };
     let Refusal::Invalid { field, reason } = three.refused(set(&back, &[])) else { panic!() };
@@ -117,7 +117,7 @@ fn second_proposal_for_the_same_version_is_refused() {
         three.act_as(number, everything());
     }
     let other = CryptoProfile { version: 2, suites: vec![Suite::Aes256], ..CryptoProfile::default() };
-    let late = three.f.act(&three.f.coordinator(2), set(&other, &[]));
+    let late = three.federation.act(&three.federation.coordinator(2), set(&other, &[]));
     let Accepted::Waiting { subject, .. } = late else { panic!("{late:?}") };
     three.agree(set(&hybrid_only(2), &[]));
     let refusal = three.refused(Command::Approve { subject });
@@ -138,7 +138,7 @@ fn profile_must_name_nodes_that_cannot_follow() {
     let can: BTreeSet<Group> = classical.into();
     let obstacles = vec![Obstacle::Groups { can }];
     let weak = Straggler { node: three.id(1), site: name("ost"), voter: true, obstacles };
-    let plan = three.f.state.crypto_plan(&profile);
+    let plan = three.federation.state.crypto_plan(&profile);
     assert_eq!((plan.stragglers, plan.quorum), (vec![weak.clone(), silent.clone()], false));
     let refusal = three.refused(set(&profile, &[three.id(1)])).to_string();
     assert!(refusal.contains("sued") && !refusal.contains("ost"), "{refusal}");
@@ -146,13 +146,13 @@ fn profile_must_name_nodes_that_cannot_follow() {
     assert!(refusal.contains("no majority"), "{refusal}");
 
     three.act_as(2, everything());
-    let plan = three.f.state.crypto_plan(&profile);
+    let plan = three.federation.state.crypto_plan(&profile);
     assert_eq!((plan.possible(), &plan.stragglers), (true, &vec![weak]));
     let refusal = three.refused(set(&profile, &[])).to_string();
     assert!(refusal.contains("ost") && refusal.contains("only secp384r1, secp256r1"), "{refusal}");
     // Control: it succeeds once the node is named.
     three.agree(set(&profile, &[three.id(1)]));
-    assert_eq!(three.f.state.crypto_version(), 2);
+    assert_eq!(three.federation.state.crypto_version(), 2);
 }
 
 #[test]
@@ -161,14 +161,14 @@ fn node_that_falls_behind_blocks_the_last_approval() {
     for number in 0..3 {
         three.act_as(number, everything());
     }
-    let proposed = three.f.act(&three.f.coordinator(0), set(&hybrid_only(2), &[]));
+    let proposed = three.federation.act(&three.federation.coordinator(0), set(&hybrid_only(2), &[]));
     let Accepted::Waiting { subject, .. } = proposed else { panic!("{proposed:?}") };
     three.act_as(2, report(&[Group::Secp256r1]));
-    let refusal = three.f.refused(&three.f.coordinator(1), Command::Approve { subject });
+    let refusal = three.federation.refused(&three.federation.coordinator(1), Command::Approve { subject });
     assert!(matches!(&refusal, Refusal::Conflict { what } if what.to_string().contains("sued")), "{refusal:?}");
     three.act_as(2, everything());
-    three.f.act(&three.f.coordinator(1), Command::Approve { subject });
-    assert_eq!(three.f.state.crypto_version(), 2);
+    three.federation.act(&three.federation.coordinator(1), Command::Approve { subject });
+    assert_eq!(three.federation.state.crypto_version(), 2);
 }
 
 #[test]
@@ -176,20 +176,20 @@ fn only_nodes_report_crypto_abilities() {
     let mut three = Three::new();
     let Accepted::Changed { version } = three.act_as(1, everything()) else { panic!() };
     assert_eq!(three.act_as(1, everything()), Accepted::Unchanged { version });
-    assert_eq!(three.f.state.crypto_abilities().count(), 1);
-    assert_eq!(three.f.state.crypto_ability(&three.id(1)).unwrap().value.node, three.id(1));
-    for author in [three.f.ada(), three.f.coordinator(0)] {
-        let refusal = three.f.refused(&author, everything());
+    assert_eq!(three.federation.state.crypto_abilities().count(), 1);
+    assert_eq!(three.federation.state.crypto_ability(&three.id(1)).unwrap().value.node, three.id(1));
+    for author in [three.federation.ada(), three.federation.coordinator(0)] {
+        let refusal = three.federation.refused(&author, everything());
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
     }
-    let ada = three.f.ada();
-    let refusal = three.f.refused(&ada, set(&hybrid_only(2), &[]));
+    let ada = three.federation.ada();
+    let refusal = three.federation.refused(&ada, set(&hybrid_only(2), &[]));
     assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
     // A removed node does not count, so it cannot block the change.
     let lost = Command::Propose { action: Action::ReplaceVoter { lost: three.id(1) } };
     three.agree(lost);
-    assert_eq!(three.f.state.crypto_abilities().count(), 0);
-    assert!(three.f.state.stragglers(&hybrid_only(2)).iter().all(|straggler| straggler.node != three.id(1)));
+    assert_eq!(three.federation.state.crypto_abilities().count(), 0);
+    assert!(three.federation.state.stragglers(&hybrid_only(2)).iter().all(|straggler| straggler.node != three.id(1)));
 }
 
 fn user(organisation: &str, id: &str) -> KeyOwner {

@@ -7,15 +7,15 @@ use verbund_model::resource::{
 };
 use verbund_model::{Command, Document, Refusal};
 
-use crate::country::apply;
 use crate::databases::{Scene, drill, with_data};
+use crate::scenario::apply;
 use crate::support::build::name;
 
 const END: WalEnd = WalEnd { major: 16, timeline: 2, position: 100 };
 
 impl Scene {
     fn check(&self) -> DatabaseCheck {
-        self.country.f.state.database_check(&name("w")).unwrap().value.clone()
+        self.scenario.federation.state.database_check(&name("w")).unwrap().value.clone()
     }
 
     fn primary_measures(&mut self, measurement: Measurement) -> bool {
@@ -114,19 +114,19 @@ fn planned_move_waits_until_the_standby_keeps_up() {
     assert!(scene.refused(drill()).contains("once that receives rows"));
 
     scene.lags(Lag::Small);
-    scene.country.f.act(&scene.country.ada(), drill());
+    scene.scenario.federation.act(&scene.scenario.ada(), drill());
 }
 
 #[test]
 fn failover_within_the_rpo_keeps_the_old_database_and_states_the_window() {
     let mut scene = Scene::new(within_rpo());
     scene.observe(&[Streaming]);
-    let since = scene.country.f.clock;
+    let since = scene.scenario.federation.clock;
     scene.lags(Lag::Since(since));
 
     scene.lose(&scene.primary.clone());
     assert_eq!(scene.log().primary.as_str(), scene.primary, "the old primary may still acknowledge rows");
-    scene.country.find(&crate::country::ended(&scene.primary, 1));
+    scene.scenario.find(&crate::scenario::ended(&scene.primary, 1));
 
     assert_eq!((scene.active(), scene.kept(&scene.primary)), (Some(scene.standby.clone()), true));
     let window = format!("rows written from {}", verbund_model::instant::rfc3339(since));
@@ -138,7 +138,7 @@ fn detached_standby_is_complete_only_until_its_measured_time() {
     for is_measured_first in [false, true] {
         let mut scene = Scene::new(within_rpo());
         scene.observe(&[Streaming]);
-        let since = scene.country.f.clock - 8_000;
+        let since = scene.scenario.federation.clock - 8_000;
 
         if is_measured_first {
             scene.lags(Lag::Since(since));
@@ -158,7 +158,7 @@ fn person_decides_unless_the_loss_is_allowed_and_proven() {
     for (spec, age) in [(asking, Some(0)), (within_rpo(), Some(61_000)), (within_rpo(), None)] {
         let mut scene = Scene::new(spec);
         scene.observe(&[Streaming]);
-        scene.lags(age.map_or(Lag::Small, |age| Lag::Since(scene.country.f.clock - age)));
+        scene.lags(age.map_or(Lag::Small, |age| Lag::Since(scene.scenario.federation.clock - age)));
         scene.lose_primary_for_good();
 
         assert_eq!(scene.waiting(), Some(Waiting::Person), "{age:?}");
@@ -170,10 +170,10 @@ fn late_proof_ends_the_wait_for_a_person() {
     let mut scene = Scene::new(within_rpo());
     scene.observe(&[Streaming]);
     scene.lose_primary_for_good();
-    scene.lags(Lag::Since(scene.country.f.clock));
+    scene.lags(Lag::Since(scene.scenario.federation.clock));
 
-    assert!(scene.country.f.state.restless().any(|one| one.as_str() == "w"));
-    scene.country.f.act(&scene.country.node(0), Command::Replan { workload: name("w") });
+    assert!(scene.scenario.federation.state.restless().any(|one| one.as_str() == "w"));
+    scene.scenario.federation.act(&scene.scenario.node(0), Command::Replan { workload: name("w") });
     assert_eq!(scene.active(), Some(scene.standby.clone()));
 }
 
@@ -197,7 +197,7 @@ fn unsafe_parameters_are_refused_from_format_7_on() {
         assert!(refused.contains(&format!("parameters.{parameter}")), "{refused}");
 
         let mut older = Scene::at_format(6, with_data());
-        let answer = format!("{:?}", older.country.f.try_to(&older.country.ada(), apply("w", spec)));
+        let answer = format!("{:?}", older.scenario.federation.try_to(&older.scenario.ada(), apply("w", spec)));
         assert!(!answer.contains(parameter), "{answer}");
     }
 }
@@ -210,6 +210,6 @@ fn format_6_knows_neither_measurements_nor_within_rpo() {
     let report = Command::ReportDatabase { cluster: name(&scene.primary), workload: name("w"), report };
 
     for command in [report, apply("w", within_rpo())] {
-        assert!(matches!(scene.country.f.refused(&scene.country.ada(), command), Refusal::Malformed { .. }));
+        assert!(matches!(scene.scenario.federation.refused(&scene.scenario.ada(), command), Refusal::Malformed { .. }));
     }
 }

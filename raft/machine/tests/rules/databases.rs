@@ -10,7 +10,7 @@ use verbund_model::resource::{
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, ClusterName, Command, Document, Outcome, Refusal};
 
-use crate::country::{Country, apply, ended, restored, spec, unreachable};
+use crate::scenario::{Scenario, apply, ended, restored, spec, unreachable};
 use crate::secrets::sealed;
 use crate::support::build::{address, at, entry, name, signed};
 
@@ -29,27 +29,27 @@ pub fn site_of(cluster: &str) -> &str {
 }
 
 /// Applies a workload with `data`, and reports that its database accepts writes. Returns the cluster of the primary.
-pub fn start(country: &mut Country, workload: &str, wanted: WorkloadSpec) -> String {
-    let ada = country.ada();
-    country.f.act(&ada, apply(workload, wanted));
-    let (sealed, secret) = (sealed(country, 1, &CLUSTERS.map(site_of)), name("db-sites-ca"));
-    country.f.act(
+pub fn start(scenario: &mut Scenario, workload: &str, wanted: WorkloadSpec) -> String {
+    let ada = scenario.ada();
+    scenario.federation.act(&ada, apply(workload, wanted));
+    let (sealed, secret) = (sealed(scenario, 1, &CLUSTERS.map(site_of)), name("db-sites-ca"));
+    scenario.federation.act(
         &ada,
         Command::ApplySecret { workload: name(workload), name: secret, sealed, same_values: false, delegated: false },
     );
-    country.f.act(&country.node(0), Command::Replan { workload: name(workload) });
-    let primary = country.active(workload)[0].cluster.to_string();
+    scenario.federation.act(&scenario.node(0), Command::Replan { workload: name(workload) });
+    let primary = scenario.active(workload)[0].cluster.to_string();
     let report = DatabaseReport::Serving { epoch: 1 };
-    country.f.act(
-        &country.agent(&primary),
+    scenario.federation.act(
+        &scenario.agent(&primary),
         Command::ReportDatabase { cluster: name(&primary), workload: name(workload), report },
     );
     primary
 }
 
-/// A country in which the database of the workload `w` accepts writes.
+/// A scenario in which the database of the workload `w` accepts writes.
 pub struct Scene {
-    pub country: Country,
+    pub scenario: Scenario,
     pub primary: String,
     pub standby: String,
 }
@@ -60,10 +60,10 @@ impl Scene {
     }
 
     pub fn at_format(format: u32, wanted: WorkloadSpec) -> Self {
-        let mut country = Country::new();
-        country.f.switch_on(format);
-        let primary = start(&mut country, "w", wanted);
-        let mut scene = Self { country, primary, standby: String::new() };
+        let mut scenario = Scenario::new();
+        scenario.federation.switch_on(format);
+        let primary = start(&mut scenario, "w", wanted);
+        let mut scene = Self { scenario, primary, standby: String::new() };
         scene.standby = scene.log().standby.unwrap().to_string();
         scene
     }
@@ -75,13 +75,13 @@ impl Scene {
     }
 
     pub fn log(&self) -> Replication {
-        self.country.f.state.replication(&name("w")).unwrap().value.clone()
+        self.scenario.federation.state.replication(&name("w")).unwrap().value.clone()
     }
 
     /// Returns true if the report changed the state.
     pub fn report(&mut self, cluster: &str, report: DatabaseReport) -> bool {
         let command = Command::ReportDatabase { cluster: name(cluster), workload: name("w"), report };
-        matches!(self.country.f.act(&self.country.agent(cluster), command), Accepted::Changed { .. })
+        matches!(self.scenario.federation.act(&self.scenario.agent(cluster), command), Accepted::Changed { .. })
     }
 
     /// The primary reports these states of its standby, one after the other.
@@ -96,23 +96,24 @@ impl Scene {
     }
 
     pub fn lose(&mut self, cluster: &str) {
-        let presence = self.country.f.state.presence(&name(site_of(cluster))).map_or(0, |held| held.value.number);
-        self.country.find(&unreachable(site_of(cluster), presence));
+        let presence =
+            self.scenario.federation.state.presence(&name(site_of(cluster))).map_or(0, |held| held.value.number);
+        self.scenario.find(&unreachable(site_of(cluster), presence));
     }
 
     /// The primary's site is lost, and its lease ends.
     pub fn lose_primary_for_good(&mut self) {
         let primary = self.primary.clone();
         self.lose(&primary);
-        self.country.find(&ended(&primary, 1));
+        self.scenario.find(&ended(&primary, 1));
     }
 
     pub fn active(&self) -> Option<String> {
-        self.country.active("w").first().map(|copy| copy.cluster.to_string())
+        self.scenario.active("w").first().map(|copy| copy.cluster.to_string())
     }
 
     pub fn waiting(&self) -> Option<Waiting> {
-        self.country.placement("w").waiting
+        self.scenario.placement("w").waiting
     }
 
     pub fn kept(&self, cluster: &str) -> bool {
@@ -120,18 +121,18 @@ impl Scene {
     }
 
     pub fn incident(&self) -> (Incident, String) {
-        let state = &self.country.f.state;
+        let state = &self.scenario.federation.state;
         let incident = state.incidents().map(|held| held.value.clone()).find(|one| !one.resolved).unwrap();
         let reason = state.get(Kind::Incident, incident.name.as_str()).unwrap().spec["reason"].to_string();
         (incident, reason)
     }
 
     fn act(&mut self, command: Command) {
-        self.country.f.act(&self.country.ada(), command);
+        self.scenario.federation.act(&self.scenario.ada(), command);
     }
 
     pub fn refused(&mut self, command: Command) -> String {
-        self.country.refused_everywhere(&self.country.ada(), command).to_string()
+        self.scenario.refused_everywhere(&self.scenario.ada(), command).to_string()
     }
 
     fn demote(&mut self) {
@@ -161,7 +162,7 @@ fn current_standby_takes_over_before_the_lease_ends() {
     assert!(log.complete_until(&name(&old)).is_some());
     scene.report(&new, DatabaseReport::Serving { epoch: 2 });
     assert_eq!(scene.log().complete_until(&name(&old)), None);
-    assert_eq!(restored(&scene.country.f.state).head(), scene.country.f.state.head());
+    assert_eq!(restored(&scene.scenario.federation.state).head(), scene.scenario.federation.state.head());
 }
 
 #[test]
@@ -211,8 +212,8 @@ fn accepted_loss_still_waits_for_the_lease() {
     scene.lose(&old);
     scene.act(failover(true));
     assert_eq!(scene.waiting(), Some(Waiting::Fence { cluster: name(&old) }));
-    scene.country.find(&ended(&old, 1));
-    scene.country.f.act(&scene.country.node(0), Command::Replan { workload: name("w") });
+    scene.scenario.find(&ended(&old, 1));
+    scene.scenario.federation.act(&scene.scenario.node(0), Command::Replan { workload: name("w") });
     assert_eq!(scene.active(), Some(scene.standby.clone()));
 }
 
@@ -271,7 +272,7 @@ fn planned_move_waits_for_the_token_and_keeps_the_lineage() {
         scene.act(drill());
         assert_eq!(scene.waiting(), Some(Waiting::Fence { cluster: name(&old) }));
         scene.demote();
-        scene.country.receipt("w", &old, 1);
+        scene.scenario.receipt("w", &old, 1);
         let log = scene.log();
         assert_eq!(
             (scene.active(), log.lineage, log.token.as_deref()),
@@ -288,7 +289,7 @@ fn asynchronous_move_without_a_token_waits_for_a_person() {
     scene.observe(&[Streaming]);
     scene.act(drill());
     scene.lose_primary_for_good();
-    scene.country.f.act(&scene.country.node(0), Command::Replan { workload: name("w") });
+    scene.scenario.federation.act(&scene.scenario.node(0), Command::Replan { workload: name("w") });
     assert_eq!((scene.active(), scene.waiting()), (None, Some(Waiting::Person)));
     scene.act(failover(true));
     assert!(scene.active() == Some(scene.standby.clone()) && scene.kept(&scene.primary));
@@ -300,7 +301,7 @@ fn person_ends_the_wait_for_the_last_rows() {
     let (old, new) = (scene.primary.clone(), scene.standby.clone());
     scene.act(drill());
     scene.demote();
-    scene.country.receipt("w", &old, 1);
+    scene.scenario.receipt("w", &old, 1);
     scene.act(Command::Failover { workload: name("w"), to: Some(name(&new)), accept_loss: true });
     assert!(scene.log().token.is_none() && scene.kept(&old));
 }
@@ -314,13 +315,13 @@ fn failover_waits_for_the_return_of_the_site() {
         let old = scene.primary.clone();
         scene.lose(&old);
         let Some(Waiting::Return { until }) = scene.waiting() else { panic!("{:?}", scene.waiting()) };
-        assert!(!scene.country.f.state.is_due(&name("w"), until - 1));
+        assert!(!scene.scenario.federation.state.is_due(&name("w"), until - 1));
         if returns {
-            scene.country.find(&VoterFinding::Returned { site: name(site_of(&old)), presence: 1 });
+            scene.scenario.find(&VoterFinding::Returned { site: name(site_of(&old)), presence: 1 });
             assert_eq!((scene.active(), scene.waiting(), scene.log().state), (Some(old), None, Current));
         } else {
-            scene.country.f.wait_until(until);
-            scene.country.f.act(&scene.country.node(0), Command::Replan { workload: name("w") });
+            scene.scenario.federation.wait_until(until);
+            scene.scenario.federation.act(&scene.scenario.node(0), Command::Replan { workload: name("w") });
             assert_eq!(scene.active(), Some(scene.standby.clone()));
         }
     }
@@ -339,17 +340,17 @@ fn commits_stop_waiting_when_the_rpo_grows() {
 fn replication_ends_with_data_or_the_workload() {
     let mut scene = Scene::current();
     scene.act(apply("w", WorkloadSpec { data: None, ..with_data() }));
-    assert_eq!(scene.country.f.state.replications().count(), 0);
+    assert_eq!(scene.scenario.federation.state.replications().count(), 0);
     let mut scene = Scene::current();
     scene.act(Command::DeleteWorkload { name: name("w") });
-    scene.country.receipt("w", &scene.primary, 1);
-    assert_eq!(scene.country.f.state.replications().count(), 0);
+    scene.scenario.receipt("w", &scene.primary, 1);
+    assert_eq!(scene.scenario.federation.state.replications().count(), 0);
 }
 
 #[test]
 fn standby_is_not_current_after_a_recovery() {
     let mut scene = Scene::current();
-    crate::recoveries::recover_alone(&mut scene.country);
+    crate::recoveries::recover_alone(&mut scene.scenario);
     assert_eq!(scene.log().state, Joining);
 }
 
@@ -358,8 +359,8 @@ fn agents_report_only_for_their_own_cluster() {
     let mut scene = Scene::current();
     let report = DatabaseReport::Reachable { address: address("192.0.2.1:5432") };
     let command = Command::ReportDatabase { cluster: name(&scene.primary), workload: name("w"), report };
-    let other = scene.country.agent(&scene.standby);
-    assert!(matches!(scene.country.refused_everywhere(&other, command), Refusal::NotAuthorised { .. }));
+    let other = scene.scenario.agent(&scene.standby);
+    assert!(matches!(scene.scenario.refused_everywhere(&other, command), Refusal::NotAuthorised { .. }));
 }
 
 #[test]
@@ -386,30 +387,34 @@ fn refusal_names_the_field_that_would_lose_rows() {
         (commit("OFF"), "spec.manifests[0].spec.postgresql.parameters.synchronous_commit"),
         (commit("local"), "spec.manifests[0].spec.postgresql.parameters.synchronous_commit"),
     ];
-    let mut country = Country::new();
-    country.f.switch_all_on();
-    let ada = country.ada();
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    let ada = scenario.ada();
     for (wanted, named) in cases {
-        let refusal = country.f.refused(&ada, apply("w", wanted));
+        let refusal = scenario.federation.refused(&ada, apply("w", wanted));
         assert!(matches!(&refusal, Refusal::Invalid { field, .. } if field == named), "{named}: {refusal}");
     }
     for wanted in [commit("on"), cluster(json!({ "minSyncReplicas": 0 })), WorkloadSpec { rpo: 5, ..commit("off") }] {
-        country.f.act(&ada, apply("w", wanted));
+        scenario.federation.act(&ada, apply("w", wanted));
     }
 }
 
 /// An earlier release cannot read these statements. Replicas of both releases must give the same answer.
 #[test]
 fn format_5_treats_new_fields_like_unknown_ones() {
-    let mut country = Country::new();
-    country.f.switch_on(5);
-    let ada = country.ada();
-    let statement: Statement = country.f.statement(&ada, apply("w", WorkloadSpec { data: None, ..with_data() }));
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_on(5);
+    let ada = scenario.ada();
+    let statement: Statement =
+        scenario.federation.statement(&ada, apply("w", WorkloadSpec { data: None, ..with_data() }));
     let payload = String::from_utf8(statement.to_payload()).unwrap();
     let answer = |payload: String| {
-        let bytes = entry(country.f.clock, &signed(&ada, payload.into_bytes()));
-        let mut state = country.f.state.clone();
-        state.apply(at(country.f.index + 1), LogEntry::Command(&bytes), &country.f.verifier).record.outcome
+        let bytes = entry(scenario.federation.clock, &signed(&ada, payload.into_bytes()));
+        let mut state = scenario.federation.state.clone();
+        state
+            .apply(at(scenario.federation.index + 1), LogEntry::Command(&bytes), &scenario.federation.verifier)
+            .record
+            .outcome
     };
     let with = |field: &str| answer(payload.replace("\"stopBudget\"", &format!("{field},\"stopBudget\"")));
     let unknown = with(r#""unknown":1"#);
@@ -426,7 +431,7 @@ fn format_5_treats_new_fields_like_unknown_ones() {
     let deletions =
         [Kind::Replication, Kind::Zone, Kind::ClusterAddresses].map(|kind| Command::Delete { kind, name: "w".into() });
     for command in deletions.into_iter().chain([report]) {
-        assert!(matches!(country.f.refused(&ada, command), Refusal::Malformed { .. }));
+        assert!(matches!(scenario.federation.refused(&ada, command), Refusal::Malformed { .. }));
     }
 }
 
@@ -434,7 +439,7 @@ fn format_5_treats_new_fields_like_unknown_ones() {
 fn stored_bytes_are_unchanged() {
     let mut scene = Scene::at_format(6, with_data());
     scene.observe(&[Streaming, Joining, Current]);
-    crate::names::name_one(&mut scene.country);
+    crate::names::name_one(&mut scene.scenario);
     scene.act(apply(
         "w",
         WorkloadSpec { names: vec![ServedName { host: name("w.dvc.example"), ttl: 2 }], ..with_data() },
@@ -444,7 +449,8 @@ fn stored_bytes_are_unchanged() {
     scene.act(drill());
     scene.demote();
     // The tables of workloads, replications, zones and addresses.
-    let rows: Vec<Vec<u8>> = scene.country.f.state.records().filter(|row| [14, 59, 60, 61].contains(&row[0])).collect();
+    let rows: Vec<Vec<u8>> =
+        scene.scenario.federation.state.records().filter(|row| [14, 59, 60, 61].contains(&row[0])).collect();
     assert_eq!(rows.len(), 4);
     crate::golden::golden("database-rows.hex", &rows);
 }

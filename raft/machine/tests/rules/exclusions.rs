@@ -11,8 +11,8 @@ use verbund_model::resource::{
 use verbund_model::{Accepted, Command, Hash, NodeId, Outcome, Phrase, Refusal};
 use verbund_planner::Protection;
 
-use crate::country::{Country, apply, ended, requirements, spec, workload};
 use crate::federation::Federation;
+use crate::scenario::{Scenario, apply, ended, requirements, spec, workload};
 use crate::support::build::{document, entry, name, proofs, signed};
 use crate::support::keys::Signer;
 
@@ -60,23 +60,23 @@ fn record(federation: &Federation, directive: &Directive) -> Command {
     Command::RecordDirective { directive: signed_by(directive, &signers) }
 }
 
-pub fn exclude(country: &mut Country, order: Order) -> Hash {
-    let directive = directive(&country.f, order, None);
-    let command = record(&country.f, &directive);
-    let by = country.node(0);
-    country.f.act(&by, command);
+pub fn exclude(scenario: &mut Scenario, order: Order) -> Hash {
+    let directive = directive(&scenario.federation, order, None);
+    let command = record(&scenario.federation, &directive);
+    let by = scenario.node(0);
+    scenario.federation.act(&by, command);
     verbund_identity::sha256(&directive.to_payload())
 }
 
 /// Records the exclusion of an unknown site.
-pub fn exclude_unknown_site(country: &mut Country) {
+pub fn exclude_unknown_site(scenario: &mut Scenario) {
     let reason = "nie dagewesen".to_owned();
-    exclude(country, Order::ExcludeSite { site: name("geist"), nodes: [].into(), keys: [].into(), reason });
+    exclude(scenario, Order::ExcludeSite { site: name("geist"), nodes: [].into(), keys: [].into(), reason });
 }
 
 /// Opens a session while that is still possible.
-fn open_session(country: &mut Country, signer: &Signer) {
-    country.f.statement(signer, Command::OpenSession {});
+fn open_session(scenario: &mut Scenario, signer: &Signer) {
+    scenario.federation.statement(signer, Command::OpenSession {});
 }
 
 fn bad(refusal: &Refusal, part: &str) {
@@ -101,10 +101,10 @@ fn members(configs: &[&[u64]]) -> Membership {
 
 #[test]
 fn exclusion_ends_a_sites_membership() {
-    let mut country = Country::new();
-    let order = site_order(&country.f, "site-b");
-    let hash = exclude(&mut country, order.clone());
-    let state = &country.f.state;
+    let mut scenario = Scenario::new();
+    let order = site_order(&scenario.federation, "site-b");
+    let hash = exclude(&mut scenario, order.clone());
+    let state = &scenario.federation.state;
     assert_eq!(state.site(&name("site-b")).unwrap().value.standing, Standing::Excluded);
     assert_eq!(state.node(&NodeId(2)).unwrap().value.standing, NodeStanding::Removed);
     for key in order.keys() {
@@ -126,13 +126,13 @@ fn exclusion_ends_a_sites_membership() {
 
 #[test]
 fn excluded_voter_is_voted_out() {
-    let mut country = Country::new();
-    let now = country.f.state.membership().0.clone();
+    let mut scenario = Scenario::new();
+    let now = scenario.federation.state.membership().0.clone();
     assert_eq!(now.configs, members(&[&[1, 2, 3]]).configs);
-    let before = country.f.index;
-    let order = site_order(&country.f, "site-b");
-    exclude(&mut country, order);
-    let (state, basis) = (&country.f.state, country.f.index);
+    let before = scenario.federation.index;
+    let order = site_order(&scenario.federation, "site-b");
+    exclude(&mut scenario, order);
+    let (state, basis) = (&scenario.federation.state, scenario.federation.index);
     assert_eq!(
         voter_plan(state).voters,
         BTreeSet::from([NodeId(1)]),
@@ -152,206 +152,206 @@ fn excluded_voter_is_voted_out() {
 
 #[test]
 fn directive_needs_signatures_of_m_coordinators() {
-    let mut country = Country::new();
-    let node = country.node(0);
-    let order = site_order(&country.f, "site-b");
-    let good = directive(&country.f, order, None);
-    let coordinators: Vec<Signer> = (0..3).map(|n| country.f.coordinator(n)).collect();
+    let mut scenario = Scenario::new();
+    let node = scenario.node(0);
+    let order = site_order(&scenario.federation, "site-b");
+    let good = directive(&scenario.federation, order, None);
+    let coordinators: Vec<Signer> = (0..3).map(|n| scenario.federation.coordinator(n)).collect();
     let brought = |directive: SignedDirective| Command::RecordDirective { directive };
-    let tried = |country: &mut Country, signed: SignedDirective, part: &str| {
-        let (refusal, alarm) = country.refused_with(&node, brought(signed));
+    let tried = |scenario: &mut Scenario, signed: SignedDirective, part: &str| {
+        let (refusal, alarm) = scenario.refused_with(&node, brought(signed));
         bad(&refusal, part);
         assert!(matches!(alarm, Some(Alarm::FalseCause { .. })), "{alarm:?}");
     };
-    tried(&mut country, signed_by(&good, &coordinators[..1]), "1 coordinators signed the directive, and 2 must");
-    tried(&mut country, signed_by(&good, &[]), "0 coordinators");
+    tried(&mut scenario, signed_by(&good, &coordinators[..1]), "1 coordinators signed the directive, and 2 must");
+    tried(&mut scenario, signed_by(&good, &[]), "0 coordinators");
     let twice = [coordinators[1].clone(), coordinators[1].clone()];
-    tried(&mut country, signed_by(&good, &twice), "stands twice");
-    let stranger = [coordinators[0].clone(), country.f.founders.sealing.clone()];
-    tried(&mut country, signed_by(&good, &stranger), "is no coordinator's");
-    let user = [coordinators[0].clone(), country.f.ada()];
-    tried(&mut country, signed_by(&good, &user), "is no coordinator's");
+    tried(&mut scenario, signed_by(&good, &twice), "stands twice");
+    let stranger = [coordinators[0].clone(), scenario.federation.founders.sealing.clone()];
+    tried(&mut scenario, signed_by(&good, &stranger), "is no coordinator's");
+    let user = [coordinators[0].clone(), scenario.federation.ada()];
+    tried(&mut scenario, signed_by(&good, &user), "is no coordinator's");
     let mut forged = signed_by(&good, &coordinators[..2]);
     forged.signatures[1].signature.0[60] ^= 1;
-    tried(&mut country, forged, "is not one of coordinator");
+    tried(&mut scenario, forged, "is not one of coordinator");
     let mut moved = signed_by(&good, &coordinators[..2]);
     moved.payload = signed_by(&Directive { issued: 1, ..good.clone() }, &[]).payload;
-    tried(&mut country, moved, "is not one of coordinator");
+    tried(&mut scenario, moved, "is not one of coordinator");
     let of_coordinator = Order::ExcludeSite {
         site: name("site-b"),
         nodes: [].into(),
         keys: [coordinators[2].id].into(),
         reason: "r".to_owned(),
     };
-    let names = directive(&country.f, of_coordinator, None);
-    tried(&mut country, signed_by(&names, &coordinators[..2]), "of a coordinator");
+    let names = directive(&scenario.federation, of_coordinator, None);
+    tried(&mut scenario, signed_by(&names, &coordinators[..2]), "of a coordinator");
     // Control: two coordinators are enough.
-    country.f.act(&node, brought(signed_by(&good, &coordinators[..2])));
+    scenario.federation.act(&node, brought(signed_by(&good, &coordinators[..2])));
 }
 
 #[test]
 fn directive_is_bound_to_federation_generation_and_coordinators() {
-    let mut country = Country::new();
-    let node = country.node(0);
-    let order = site_order(&country.f, "site-b");
-    let good = directive(&country.f, order, None);
-    let tried = |country: &mut Country, directive: &Directive| {
-        let command = record(&country.f, directive);
-        country.refused_with(&node, command)
+    let mut scenario = Scenario::new();
+    let node = scenario.node(0);
+    let order = site_order(&scenario.federation, "site-b");
+    let good = directive(&scenario.federation, order, None);
+    let tried = |scenario: &mut Scenario, directive: &Directive| {
+        let command = record(&scenario.federation, directive);
+        scenario.refused_with(&node, command)
     };
     let found = verbund_model::FederationId(Hash([7; 32]));
     let other = Directive { federation: found, predecessor: found.0, ..good.clone() };
-    assert_eq!(tried(&mut country, &other).0, Refusal::WrongFederation { found });
-    let (refusal, alarm) = tried(&mut country, &Directive { generation: 1, ..good.clone() });
+    assert_eq!(tried(&mut scenario, &other).0, Refusal::WrongFederation { found });
+    let (refusal, alarm) = tried(&mut scenario, &Directive { generation: 1, ..good.clone() });
     assert_eq!(refusal, Refusal::WrongGeneration { found: 1, current: 0 });
     assert!(alarm.is_some(), "no honest node submits a directive of a later generation");
     // A recovery is only valid in its own kind of entry, never in a command.
-    let recovery = crate::recoveries::recovery(&country, 2, &[0, 1]);
-    let (refusal, _) = tried(&mut country, &Directive { order: Order::Recover(recovery), ..good.clone() });
+    let recovery = crate::recoveries::recovery(&scenario, 2, &[0, 1]);
+    let (refusal, _) = tried(&mut scenario, &Directive { order: Order::Recover(recovery), ..good.clone() });
     assert!(matches!(refusal, Refusal::NotEnabled { .. }), "{refusal:?}");
     let later = Directive { coordinator_set_version: 2, ..good.clone() };
-    bad(&tried(&mut country, &later).0, "version 2 of the set of coordinators, but version 1 is in force");
+    bad(&tried(&mut scenario, &later).0, "version 2 of the set of coordinators, but version 1 is in force");
     // Once the coordinators are replaced, a directive of the former ones is refused although all signatures are valid.
-    let mut keys: Vec<_> = (0..3).map(|n| country.f.coordinator(n).key).collect();
-    let fresh = country.f.ring.p384();
+    let mut keys: Vec<_> = (0..3).map(|n| scenario.federation.coordinator(n).key).collect();
+    let fresh = scenario.federation.ring.p384();
     keys[2] = fresh.key;
     let propose = Command::Propose { action: Action::SetCoordinators { keys, threshold: 2 } };
-    let (first, second) = (country.f.coordinator(0), country.f.coordinator(1));
-    let Accepted::Waiting { subject, .. } = country.f.act(&first, propose) else {
+    let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
+    let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, propose) else {
         panic!("the proposal is not waiting")
     };
-    country.f.act(&second, Command::Approve { subject });
-    let (refusal, alarm) = tried(&mut country, &good);
+    scenario.federation.act(&second, Command::Approve { subject });
+    let (refusal, alarm) = tried(&mut scenario, &good);
     bad(&refusal, "version 1 of the set of coordinators, but version 2 is in force");
     assert_eq!(alarm, None, "an honest node may submit an outdated directive");
     let signers = [first, second];
     let anew = signed_by(&later, &signers);
-    country.f.act(&node, Command::RecordDirective { directive: anew });
+    scenario.federation.act(&node, Command::RecordDirective { directive: anew });
 }
 
 #[test]
 fn only_nodes_and_coordinators_submit_directives() {
-    let mut country = Country::new();
-    let order = site_order(&country.f, "site-b");
-    let first = directive(&country.f, order, None);
-    let command = record(&country.f, &first);
-    let invitation = country.f.invitation("west", "b");
-    for author in [country.ada(), country.chefs[1].clone(), country.agent("c-nord"), invitation] {
-        let refusal = country.refused_everywhere(&author, command.clone());
+    let mut scenario = Scenario::new();
+    let order = site_order(&scenario.federation, "site-b");
+    let first = directive(&scenario.federation, order, None);
+    let command = record(&scenario.federation, &first);
+    let invitation = scenario.federation.invitation("west", "b");
+    for author in [scenario.ada(), scenario.chefs[1].clone(), scenario.agent("c-nord"), invitation] {
+        let refusal = scenario.refused_everywhere(&author, command.clone());
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
     }
-    let coordinator = country.f.coordinator(1);
-    let version = match country.f.act(&coordinator, command.clone()) {
+    let coordinator = scenario.federation.coordinator(1);
+    let version = match scenario.federation.act(&coordinator, command.clone()) {
         Accepted::Changed { version } => version,
         other => panic!("{other:?}"),
     };
     // Submitting the directive again changes nothing, no matter which signatures it has.
-    let all: Vec<Signer> = (0..3).map(|n| country.f.coordinator(n)).collect();
+    let all: Vec<Signer> = (0..3).map(|n| scenario.federation.coordinator(n)).collect();
     let again = Command::RecordDirective { directive: signed_by(&first, &all) };
     for command in [command, again] {
-        let node = country.node(2);
-        assert_eq!(country.f.act(&node, command), Accepted::Unchanged { version });
+        let node = scenario.node(2);
+        assert_eq!(scenario.federation.act(&node, command), Accepted::Unchanged { version });
     }
-    assert_eq!(country.f.state.directives().count(), 1);
+    assert_eq!(scenario.federation.state.directives().count(), 1);
 }
 
 #[test]
 fn both_forked_exclusions_stay_in_force() {
-    let mut country = Country::new();
-    country.f.organisation("d");
-    country.f.site("site-d", "d", "DE-SN");
-    let node = country.node(0);
-    let (b, c) = (site_order(&country.f, "site-b"), site_order(&country.f, "site-c"));
-    let (first, second) = (directive(&country.f, b, None), directive(&country.f, c, None));
+    let mut scenario = Scenario::new();
+    scenario.federation.organisation("d");
+    scenario.federation.site("site-d", "d", "DE-SN");
+    let node = scenario.node(0);
+    let (b, c) = (site_order(&scenario.federation, "site-b"), site_order(&scenario.federation, "site-c"));
+    let (first, second) = (directive(&scenario.federation, b, None), directive(&scenario.federation, c, None));
     let hash = |directive: &Directive| verbund_identity::sha256(&directive.to_payload());
     // A directive has to wait until the one before it is recorded.
-    let d = site_order(&country.f, "site-d");
-    let third = directive(&country.f, d, Some((1, hash(&second))));
-    let command = record(&country.f, &third);
-    let (refusal, alarm) = country.refused_with(&node, command.clone());
+    let d = site_order(&scenario.federation, "site-d");
+    let third = directive(&scenario.federation, d, Some((1, hash(&second))));
+    let command = record(&scenario.federation, &third);
+    let (refusal, alarm) = scenario.refused_with(&node, command.clone());
     conflict(&refusal, "directive 2 follows");
     assert_eq!(alarm, None, "an honest node may submit directives out of order");
-    let record_first = record(&country.f, &first);
-    country.f.act(&node, record_first);
+    let record_first = record(&scenario.federation, &first);
+    scenario.federation.act(&node, record_first);
     // This is the second directive with number 1. Both stay in force, and an alarm is raised.
-    let command_second = record(&country.f, &second);
-    let statement = country.f.statement(&node, command_second);
-    let bytes = entry(country.f.clock, &signed(&node, statement.to_payload()));
-    let applied = country.f.apply_bytes(&bytes);
+    let command_second = record(&scenario.federation, &second);
+    let statement = scenario.federation.statement(&node, command_second);
+    let bytes = entry(scenario.federation.clock, &signed(&node, statement.to_payload()));
+    let applied = scenario.federation.apply_bytes(&bytes);
     assert!(matches!(applied.outcome, Some(Outcome::Accepted(_))), "{:?}", applied.outcome);
     let at = applied.record.at;
     assert_eq!(applied.alarm, Some(Alarm::ForkedDirectives { at, number: 1 }));
-    let state = &country.f.state;
+    let state = &scenario.federation.state;
     assert!(state.is_excluded_site(&name("site-b")) && state.is_excluded_site(&name("site-c")));
     assert_eq!(state.directive(&hash(&second)).unwrap().value.beside, Some(hash(&first)));
     // Directives can follow on both branches, so no exclusion is lost.
-    country.f.act(&node, command);
-    assert!(country.f.state.is_excluded_site(&name("site-d")));
+    scenario.federation.act(&node, command);
+    assert!(scenario.federation.state.is_excluded_site(&name("site-d")));
     // A directive is refused if its number does not follow its predecessor's.
-    let far = directive(&country.f, third.order.clone(), Some((7, hash(&first))));
-    let far = record(&country.f, &far);
-    conflict(&country.refused_everywhere(&node, far), "directive 8 follows one with the number 1");
+    let far = directive(&scenario.federation, third.order.clone(), Some((7, hash(&first))));
+    let far = record(&scenario.federation, &far);
+    conflict(&scenario.refused_everywhere(&node, far), "directive 8 follows one with the number 1");
 }
 
 #[test]
 fn entries_of_an_excluded_site_are_refused() {
-    let mut country = Country::new();
-    let (node, agent) = (country.node(1), country.agent("c-site-b"));
-    open_session(&mut country, &node);
-    let order = site_order(&country.f, "site-b");
-    exclude(&mut country, order);
+    let mut scenario = Scenario::new();
+    let (node, agent) = (scenario.node(1), scenario.agent("c-site-b"));
+    open_session(&mut scenario, &node);
+    let order = site_order(&scenario.federation, "site-b");
+    exclude(&mut scenario, order);
     // The excluded node may be the leader and append its own entries. They are refused without an alarm, because an
     // honest leader might not have applied the exclusion yet.
     let replan = Command::Replan { workload: workload("w") };
     let start = Command::RegisterStart { cluster: name("c-site-b") };
     for (author, command) in [(node, replan), (agent, start)] {
-        let (refusal, alarm) = country.refused_with(&author, command);
+        let (refusal, alarm) = scenario.refused_with(&author, command);
         assert_eq!(refusal, Refusal::KeyRevoked { key: author.id });
         assert_eq!(alarm, None);
     }
     // The site's operator may still be an active member, but the site's resources can no longer be changed.
-    let chef = country.chefs[1].clone();
+    let chef = scenario.chefs[1].clone();
     let cordon = Command::CordonCluster { name: name("c-site-b"), cordoned: true };
-    excluded(&country.refused_everywhere(&chef, cordon), "site site-b");
+    excluded(&scenario.refused_everywhere(&chef, cordon), "site site-b");
     let update = Command::UpdateSite { site: name("site-b"), land: name("DE-BY") };
-    excluded(&country.refused_everywhere(&chef, update), "site site-b");
-    let coordinator = country.f.coordinator(0);
+    excluded(&scenario.refused_everywhere(&chef, update), "site site-b");
+    let coordinator = scenario.federation.coordinator(0);
     for command in [Command::SuspendSite { name: name("site-b") }, Command::ResumeSite { name: name("site-b") }] {
-        excluded(&country.refused_everywhere(&coordinator, command), "site site-b");
+        excluded(&scenario.refused_everywhere(&coordinator, command), "site site-b");
     }
     // An excluded voter's statement does not count. So these two of three voters are not a majority.
-    let command = country.verdict(&ended("c-site-b", 1), &[0, 1]);
-    let by = country.node(0);
-    let refusal = country.refused_everywhere(&by, command);
+    let command = scenario.verdict(&ended("c-site-b", 1), &[0, 1]);
+    let by = scenario.node(0);
+    let refusal = scenario.refused_everywhere(&by, command);
     assert!(matches!(refusal, Refusal::KeyRevoked { .. } | Refusal::Conflict { .. }), "{refusal:?}");
 }
 
 #[test]
 fn excluded_names_and_keys_cannot_return() {
-    let mut country = Country::new();
+    let mut scenario = Scenario::new();
     // One invitation is open, and one was used and waits for approvals. Neither counts after the exclusion.
-    let open = country.f.invitation("site-x", "c");
-    let waiting = country.f.ask("site-y", "c", "DE-BY");
-    let asking = country.f.ask("site-b2", "b", "DE-HH");
-    let order = organisation_order(&country.f, "c");
-    exclude(&mut country, order);
-    assert_eq!(country.f.state.invitation(&open.id).unwrap().value.used, InvitationUse::Revoked);
-    let coordinator = country.f.coordinator(0);
-    country.f.act(&coordinator, Command::Approve { subject: waiting.hash });
-    let other = country.f.coordinator(1);
-    excluded(&country.refused_everywhere(&other, Command::Approve { subject: waiting.hash }), "organisation c");
-    let invite = |country: &mut Country, site: &str, organisation: &str, key| Command::Invite {
+    let open = scenario.federation.invitation("site-x", "c");
+    let waiting = scenario.federation.ask("site-y", "c", "DE-BY");
+    let asking = scenario.federation.ask("site-b2", "b", "DE-HH");
+    let order = organisation_order(&scenario.federation, "c");
+    exclude(&mut scenario, order);
+    assert_eq!(scenario.federation.state.invitation(&open.id).unwrap().value.used, InvitationUse::Revoked);
+    let coordinator = scenario.federation.coordinator(0);
+    scenario.federation.act(&coordinator, Command::Approve { subject: waiting.hash });
+    let other = scenario.federation.coordinator(1);
+    excluded(&scenario.refused_everywhere(&other, Command::Approve { subject: waiting.hash }), "organisation c");
+    let invite = |scenario: &mut Scenario, site: &str, organisation: &str, key| Command::Invite {
         key,
         site: name(site),
         organisation: name(organisation),
-        expires: country.f.clock + 3_600_000,
+        expires: scenario.federation.clock + 3_600_000,
     };
     // The old names are refused.
-    let key = country.f.ring.p256().key;
-    let command = invite(&mut country, "site-c", "b", key.clone());
-    excluded(&country.refused_everywhere(&coordinator, command), "site site-c");
-    let command = invite(&mut country, "site-z", "c", key.clone());
-    excluded(&country.refused_everywhere(&coordinator, command), "organisation c");
+    let key = scenario.federation.ring.p256().key;
+    let command = invite(&mut scenario, "site-c", "b", key.clone());
+    excluded(&scenario.refused_everywhere(&coordinator, command), "site site-c");
+    let command = invite(&mut scenario, "site-z", "c", key.clone());
+    excluded(&scenario.refused_everywhere(&coordinator, command), "organisation c");
     let command = Command::CreateOrganisation {
         name: name("c"),
         display_name: "C".to_owned(),
@@ -359,32 +359,32 @@ fn excluded_names_and_keys_cannot_return() {
         administrator: name("chef"),
         administrator_key: key.clone(),
     };
-    excluded(&country.refused_everywhere(&coordinator, command), "organisation c");
+    excluded(&scenario.refused_everywhere(&coordinator, command), "organisation c");
     // The old keys of a node, a user and an agent are refused under new names.
-    for old in [country.node(2).key, country.chefs[2].key.clone(), country.agent("c-site-c").key] {
-        let command = invite(&mut country, "site-z", "b", old);
-        excluded(&country.refused_everywhere(&coordinator, command), "key ");
+    for old in [scenario.node(2).key, scenario.chefs[2].key.clone(), scenario.agent("c-site-c").key] {
+        let command = invite(&mut scenario, "site-z", "b", old);
+        excluded(&scenario.refused_everywhere(&coordinator, command), "key ");
     }
     // The old sealing key is refused in a request with a new name.
-    let old = country.f.state.site(&name("site-c")).unwrap().value.clone();
-    let id = country.f.state.federation().value.id;
-    let invitation = country.f.invitation("site-z", "b");
-    let (mut request, node, issuing) = country.f.request("site-z", "b", "DE-HH");
+    let old = scenario.federation.state.site(&name("site-c")).unwrap().value.clone();
+    let id = scenario.federation.state.federation().value.id;
+    let invitation = scenario.federation.invitation("site-z", "b");
+    let (mut request, node, issuing) = scenario.federation.request("site-z", "b", "DE-HH");
     request.sealing_key = old.sealing_key;
     let with = proofs(&id, &invitation.id, &request, &node, &issuing);
     let command = Command::RequestAdmission { request, proofs: with };
-    excluded(&country.refused_everywhere(&invitation, command), "key ");
+    excluded(&scenario.refused_everywhere(&invitation, command), "key ");
     // With a new name and new keys, a site joins like any other.
-    let node = country.f.admit(&asking);
+    let node = scenario.federation.admit(&asking);
     assert_eq!(node, NodeId(4), "node ids must not be reused");
 }
 
 #[test]
 fn exclusion_covers_sub_organisations_and_offerings() {
-    let mut country = Country::new();
-    let chef = country.chefs[1].clone();
+    let mut scenario = Scenario::new();
+    let chef = scenario.chefs[1].clone();
     for role in [UserRole::CloudServiceAnbieter, UserRole::Softwarebetreiber] {
-        country.f.bind(&chef, "b", "chef", role, &[]);
+        scenario.federation.bind(&chef, "b", "chef", role, &[]);
     }
     let offer = |name_of: &str, of: &str| Command::ApplyCatalogueEntry {
         name: name(name_of),
@@ -392,11 +392,11 @@ fn exclusion_covers_sub_organisations_and_offerings() {
         schema_version: 1,
         document: document("{}"),
     };
-    country.f.act(&chef, offer("dienst-b", "b"));
-    let ada = country.ada();
-    country.f.bind(&ada, "kost", "ada", UserRole::CloudServiceAnbieter, &[]);
-    country.f.act(&ada, offer("dienst-kost", "kost"));
-    let below = country.f.ring.p256();
+    scenario.federation.act(&chef, offer("dienst-b", "b"));
+    let ada = scenario.ada();
+    scenario.federation.bind(&ada, "kost", "ada", UserRole::CloudServiceAnbieter, &[]);
+    scenario.federation.act(&ada, offer("dienst-kost", "kost"));
+    let below = scenario.federation.ring.p256();
     let sub = Command::CreateSubOrganisation {
         parent: name("b"),
         name: name("b-sub"),
@@ -405,7 +405,7 @@ fn exclusion_covers_sub_organisations_and_offerings() {
         administrator: name("sub"),
         administrator_key: below.key.clone(),
     };
-    country.f.act(&chef, sub);
+    scenario.federation.act(&chef, sub);
     let mut own = requirements();
     own.sites = [name("nord")].into();
     let own = verbund_model::resource::WorkloadSpec {
@@ -420,68 +420,69 @@ fn exclusion_covers_sub_organisations_and_offerings() {
         expect: None,
         emergency: None,
     };
-    country.f.act(&chef, command);
-    open_session(&mut country, &below);
-    let order = organisation_order(&country.f, "b");
+    scenario.federation.act(&chef, command);
+    open_session(&mut scenario, &below);
+    let order = organisation_order(&scenario.federation, "b");
     assert_eq!(order.organisations().len(), 2);
-    let told = country.f.state.impact(&order, country.f.clock);
+    let told = scenario.federation.state.impact(&order, scenario.federation.clock);
     assert_eq!(told.offerings, [name("dienst-b")].into());
     assert_eq!(told.orphaned, [workload("theirs")].into());
     assert_eq!(told.users, ["b.chef".to_owned(), "b-sub.sub".to_owned()].into());
     assert!(told.unnamed.is_empty() && told.strays.is_empty(), "{told:?}");
-    exclude(&mut country, order);
-    let state = &country.f.state;
+    exclude(&mut scenario, order);
+    let state = &scenario.federation.state;
     for organisation in ["b", "b-sub"] {
         assert_eq!(state.organisation(&name(organisation)).unwrap().value.standing, Standing::Excluded);
     }
     assert_eq!(state.catalogue().map(|entry| entry.value.name.to_string()).collect::<Vec<_>>(), ["dienst-kost"]);
     for author in [&chef, &below] {
-        let refusal = country.refused_everywhere(author, offer("neu", "b"));
+        let refusal = scenario.refused_everywhere(author, offer("neu", "b"));
         assert_eq!(refusal, Refusal::KeyRevoked { key: author.id });
     }
-    let coordinator = country.f.coordinator(0);
+    let coordinator = scenario.federation.coordinator(0);
     for command in [Command::ResumeOrganisation { name: name("b") }, Command::SuspendOrganisation { name: name("b") }] {
-        excluded(&country.refused_everywhere(&coordinator, command), "organisation b");
+        excluded(&scenario.refused_everywhere(&coordinator, command), "organisation b");
     }
     // Its workload keeps running until a coordinator deletes it.
-    assert_eq!(country.copies("theirs"), [("c-nord".to_owned(), Active, 1)]);
+    assert_eq!(scenario.copies("theirs"), [("c-nord".to_owned(), Active, 1)]);
     let delete = Command::DeleteWorkload { name: workload("theirs") };
-    assert!(matches!(country.refused_everywhere(&ada, delete.clone()), Refusal::NotAuthorised { .. }));
-    country.f.act(&coordinator, delete);
-    assert_eq!(country.copies("theirs"), [("c-nord".to_owned(), Stopping, 1)]);
+    assert!(matches!(scenario.refused_everywhere(&ada, delete.clone()), Refusal::NotAuthorised { .. }));
+    scenario.federation.act(&coordinator, delete);
+    assert_eq!(scenario.copies("theirs"), [("c-nord".to_owned(), Stopping, 1)]);
 }
 
 #[test]
 fn exclusion_covers_keys_missing_in_the_order() {
-    let mut country = Country::new();
-    let Order::ExcludeOrganisation { organisation, below, reason, .. } = organisation_order(&country.f, "b") else {
+    let mut scenario = Scenario::new();
+    let Order::ExcludeOrganisation { organisation, below, reason, .. } = organisation_order(&scenario.federation, "b")
+    else {
         panic!("not an exclusion of an organisation")
     };
     let (sites, keys) = (vec![], [].into());
     let order = Order::ExcludeOrganisation { organisation, below, sites, keys, reason };
-    let told = country.f.state.impact(&order, country.f.clock);
+    let told = scenario.federation.state.impact(&order, scenario.federation.clock);
     assert_eq!(told.unnamed, told.keys, "the order must name none of the keys");
-    let node = country.node(1);
-    open_session(&mut country, &node);
-    exclude(&mut country, order);
-    for author in [country.chefs[1].clone(), node, country.agent("c-site-b")] {
-        let refusal = country.refused_everywhere(&author, Command::OpenSession {});
+    let node = scenario.node(1);
+    open_session(&mut scenario, &node);
+    exclude(&mut scenario, order);
+    for author in [scenario.chefs[1].clone(), node, scenario.agent("c-site-b")] {
+        let refusal = scenario.refused_everywhere(&author, Command::OpenSession {});
         assert_eq!(refusal, Refusal::KeyRevoked { key: author.id });
     }
-    assert!(country.f.state.is_excluded_site(&name("site-b")));
+    assert!(scenario.federation.state.is_excluded_site(&name("site-b")));
 }
 
 /// Places a workload with a standby. Returns the clusters of the active copy and of the standby.
-fn placed(mode: Mode, failover: FailoverAuthority) -> (Country, String, String) {
-    let mut country = Country::new();
-    let ada = country.ada();
+fn placed(mode: Mode, failover: FailoverAuthority) -> (Scenario, String, String) {
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
     let far = Standby { distance: verbund_model::resource::DistanceClass::Betriebsredundant };
     let mut spec = spec(mode, failover, Some(far));
     spec.requirements.sites = [name("site-b"), name("site-c"), name("nord")].into();
-    country.f.act(&ada, apply("w", spec));
-    let copies = country.placement("w").copies;
+    scenario.federation.act(&ada, apply("w", spec));
+    let copies = scenario.placement("w").copies;
     let of = |role| copies.iter().find(|copy| copy.role == role).unwrap().cluster.to_string();
-    (country, of(Active), of(Reserved))
+    (scenario, of(Active), of(Reserved))
 }
 
 fn site_of(cluster: &str) -> &str {
@@ -491,27 +492,27 @@ fn site_of(cluster: &str) -> &str {
 #[test]
 fn parallel_workload_moves_with_the_exclusion() {
     for failover in [FailoverAuthority::Automatic, FailoverAuthority::Ask] {
-        let (mut country, old, standby) = placed(Mode::Parallel { copies: 1 }, failover);
-        let order = site_order(&country.f, site_of(&old));
-        let told = country.f.state.impact(&order, country.f.clock);
-        exclude(&mut country, order);
-        let placement = country.placement("w");
+        let (mut scenario, old, standby) = placed(Mode::Parallel { copies: 1 }, failover);
+        let order = site_order(&scenario.federation, site_of(&old));
+        let told = scenario.federation.state.impact(&order, scenario.federation.clock);
+        exclude(&mut scenario, order);
+        let placement = scenario.placement("w");
         assert_eq!(placement.cause, Cause::Excluded);
-        assert_eq!(country.active("w")[0].cluster, name(&standby), "the standby must take over");
+        assert_eq!(scenario.active("w")[0].cluster, name(&standby), "the standby must take over");
         assert!(placement.copies.iter().all(|copy| copy.cluster != name(&old)), "the old copy must be gone");
         assert_eq!(
             placement.copies.iter().filter(|copy| copy.role == Reserved).count(),
             1,
             "the workload must get a new standby"
         );
-        let change = &country.f.state.change(&placement.change).unwrap().value;
+        let change = &scenario.federation.state.change(&placement.change).unwrap().value;
         assert_eq!(change.description, "moved because a site was excluded");
         // The preview had announced exactly this.
         assert_eq!((told.workloads.len(), told.workloads[0].protection), (1, Protection::Parallel));
         let to: BTreeSet<_> = placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
         assert_eq!(told.workloads[0].to, to);
         assert!(told.workloads[0].fits && told.workloads[0].active);
-        let due = country.f.state.is_due(&workload("w"), country.f.clock);
+        let due = scenario.federation.state.is_due(&workload("w"), scenario.federation.clock);
         assert!(!due, "the workload must need no further plan");
     }
 }
@@ -519,34 +520,34 @@ fn parallel_workload_moves_with_the_exclusion() {
 #[test]
 fn exclusive_workload_moves_after_its_lease_has_ended() {
     let mode = Mode::Exclusive { fence: FenceLevel::Guard };
-    let (mut country, old, standby) = placed(mode, FailoverAuthority::Ask);
-    let order = site_order(&country.f, site_of(&old));
-    let told = country.f.state.impact(&order, country.f.clock);
+    let (mut scenario, old, standby) = placed(mode, FailoverAuthority::Ask);
+    let order = site_order(&scenario.federation, site_of(&old));
+    let told = scenario.federation.state.impact(&order, scenario.federation.clock);
     assert_eq!(told.workloads[0].protection, Protection::Time);
     assert_eq!(told.workloads[0].waiting, Some(Waiting::Fence { cluster: name(&old) }));
-    exclude(&mut country, order);
-    let lease = country.f.state.lease(&name(&old)).unwrap().value.clone();
+    exclude(&mut scenario, order);
+    let lease = scenario.federation.state.lease(&name(&old)).unwrap().value.clone();
     assert!(lease.open, "an exclusion must not shorten a lease");
-    assert_eq!(country.placement("w").waiting, Some(Waiting::Fence { cluster: name(&old) }));
-    assert!(country.active("w").is_empty());
-    assert!(country.copies("w").contains(&(old.clone(), Stopping, 1)));
+    assert_eq!(scenario.placement("w").waiting, Some(Waiting::Fence { cluster: name(&old) }));
+    assert!(scenario.active("w").is_empty());
+    assert!(scenario.copies("w").contains(&(old.clone(), Stopping, 1)));
     // Neither the agent's receipt nor the operator's confirmation counts. No new lease is opened there.
-    let agent = country.agent(&old);
+    let agent = scenario.agent(&old);
     let receipt = Command::Receipt { cluster: name(&old), workload: workload("w"), epoch: 1 };
-    assert!(matches!(country.refused_everywhere(&agent, receipt), Refusal::KeyRevoked { .. }));
+    assert!(matches!(scenario.refused_everywhere(&agent, receipt), Refusal::KeyRevoked { .. }));
     let others: Vec<usize> = (0..3).filter(|n| ["nord", "site-b", "site-c"][*n] != site_of(&old)).collect();
-    let command = country.verdict(&ended(&old, 1), &others);
-    let by = country.node(others[0]);
-    country.f.act(&by, command);
+    let command = scenario.verdict(&ended(&old, 1), &others);
+    let by = scenario.node(others[0]);
+    scenario.federation.act(&by, command);
     let open = Command::OpenLease { cluster: name(&old), generation: 2, refusal: None };
-    excluded(&country.refused_everywhere(&by, open), site_of(&old));
+    excluded(&scenario.refused_everywhere(&by, open), site_of(&old));
     // The move is due without a decision by a person, because the threshold of coordinators ordered the exclusion.
-    assert!(country.f.state.is_due(&workload("w"), country.f.clock));
-    country.f.act(&by, Command::Replan { workload: workload("w") });
-    assert_eq!(country.active("w")[0].cluster, name(&standby));
-    assert_eq!(country.active("w")[0].epoch, 2);
+    assert!(scenario.federation.state.is_due(&workload("w"), scenario.federation.clock));
+    scenario.federation.act(&by, Command::Replan { workload: workload("w") });
+    assert_eq!(scenario.active("w")[0].cluster, name(&standby));
+    assert_eq!(scenario.active("w")[0].epoch, 2);
     assert!(
-        country.copies("w").contains(&(old, Stopping, 1)),
+        scenario.copies("w").contains(&(old, Stopping, 1)),
         "the old copy must be listed until somebody confirms that it has stopped"
     );
 }
@@ -554,26 +555,29 @@ fn exclusive_workload_moves_after_its_lease_has_ended() {
 #[test]
 fn fence_level_agent_needs_a_coordinators_confirmation() {
     let mode = Mode::Exclusive { fence: FenceLevel::Agent };
-    let (mut country, old, standby) = placed(mode, FailoverAuthority::Automatic);
-    let order = site_order(&country.f, site_of(&old));
-    let told = country.f.state.impact(&order, country.f.clock);
+    let (mut scenario, old, standby) = placed(mode, FailoverAuthority::Automatic);
+    let order = site_order(&scenario.federation, site_of(&old));
+    let told = scenario.federation.state.impact(&order, scenario.federation.clock);
     assert_eq!(told.workloads[0].protection, Protection::Confirmation);
-    exclude(&mut country, order);
+    exclude(&mut scenario, order);
     let others: Vec<usize> = (0..3).filter(|n| ["nord", "site-b", "site-c"][*n] != site_of(&old)).collect();
-    let command = country.verdict(&ended(&old, 1), &others);
-    let by = country.node(others[0]);
-    country.f.act(&by, command);
-    assert!(!country.f.state.is_due(&workload("w"), country.f.clock), "the workload must not become due by time alone");
+    let command = scenario.verdict(&ended(&old, 1), &others);
+    let by = scenario.node(others[0]);
+    scenario.federation.act(&by, command);
+    assert!(
+        !scenario.federation.state.is_due(&workload("w"), scenario.federation.clock),
+        "the workload must not become due by time alone"
+    );
     let fence = Command::ConfirmFence { workload: workload("w"), cluster: name(&old), epoch: 1 };
-    for chef in country.chefs.clone() {
-        let refusal = country.refused_everywhere(&chef, fence.clone());
+    for chef in scenario.chefs.clone() {
+        let refusal = scenario.refused_everywhere(&chef, fence.clone());
         let Refusal::NotAuthorised { needed, .. } = &refusal else { panic!("{refusal:?}") };
         assert_eq!(needed.to_string(), "a coordinator");
     }
-    let coordinator = country.f.coordinator(1);
-    country.f.act(&coordinator, fence);
-    assert_eq!(country.active("w")[0].cluster, name(&standby));
-    assert_eq!(country.active("w")[0].epoch, 2);
+    let coordinator = scenario.federation.coordinator(1);
+    scenario.federation.act(&coordinator, fence);
+    assert_eq!(scenario.active("w")[0].cluster, name(&standby));
+    assert_eq!(scenario.active("w")[0].epoch, 2);
 }
 
 #[test]
@@ -590,17 +594,17 @@ fn last_voter_cannot_be_excluded() {
 
 #[test]
 fn preview_shows_the_effect_on_the_quorum() {
-    let mut country = Country::new();
-    let one = site_order(&country.f, "site-b");
-    let told = country.f.state.impact(&one, country.f.clock);
+    let mut scenario = Scenario::new();
+    let one = site_order(&scenario.federation, "site-b");
+    let told = scenario.federation.state.impact(&one, scenario.federation.clock);
     let set = |ids: &[u64]| ids.iter().map(|id| NodeId(*id)).collect::<BTreeSet<_>>();
     assert_eq!(told.quorum.now, set(&[1, 2, 3]));
     assert_eq!((told.quorum.left.clone(), told.quorum.needed), (set(&[1, 3]), 2));
     assert!(told.quorum.survives && told.possible);
     assert_eq!(told.quorum.after, set(&[1]));
     // If another site is lost as well, the exclusion would end the quorum.
-    country.find(&crate::country::unreachable("site-c", 0));
-    let told = country.f.state.impact(&one, country.f.clock);
+    scenario.find(&crate::scenario::unreachable("site-c", 0));
+    let told = scenario.federation.state.impact(&one, scenario.federation.clock);
     assert_eq!(told.quorum.left, set(&[1]));
     assert!(!told.quorum.survives);
 }
@@ -608,71 +612,71 @@ fn preview_shows_the_effect_on_the_quorum() {
 /// Such nodes and keys were probably named by mistake.
 #[test]
 fn preview_lists_nodes_and_keys_that_the_excluded_site_does_not_own() {
-    let country = Country::new();
-    let one = site_order(&country.f, "site-b");
+    let scenario = Scenario::new();
+    let one = site_order(&scenario.federation, "site-b");
     let Order::ExcludeSite { site, mut nodes, mut keys, reason } = one else { panic!("not an exclusion of a site") };
     nodes.insert(NodeId(3));
-    keys.insert(country.node(2).id);
+    keys.insert(scenario.node(2).id);
     let wrong = Order::ExcludeSite { site, nodes, keys, reason };
-    let strays = country.f.state.impact(&wrong, country.f.clock).strays;
-    let wanted = ["node 0.3".to_owned(), format!("key {}", country.node(2).id)];
+    let strays = scenario.federation.state.impact(&wrong, scenario.federation.clock).strays;
+    let wanted = ["node 0.3".to_owned(), format!("key {}", scenario.node(2).id)];
     assert_eq!(strays, wanted.into());
 }
 
 #[test]
 fn workloads_leave_a_suspended_site() {
-    let (mut country, old, standby) =
+    let (mut scenario, old, standby) =
         placed(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic);
     let site = site_of(&old).to_owned();
-    let coordinator = country.f.coordinator(2);
+    let coordinator = scenario.federation.coordinator(2);
     let suspend = Command::SuspendSite { name: name(&site) };
-    let ada = country.ada();
-    assert!(matches!(country.refused_everywhere(&ada, suspend.clone()), Refusal::NotAuthorised { .. }));
-    country.f.act(&coordinator, suspend.clone());
-    assert!(matches!(country.f.act(&coordinator, suspend), Accepted::Unchanged { .. }));
-    assert_eq!(country.f.state.site(&name(&site)).unwrap().value.standing, Standing::Suspended);
-    assert_eq!(voter_plan(&country.f.state).voters.len(), 3, "the suspended site must keep its vote");
+    let ada = scenario.ada();
+    assert!(matches!(scenario.refused_everywhere(&ada, suspend.clone()), Refusal::NotAuthorised { .. }));
+    scenario.federation.act(&coordinator, suspend.clone());
+    assert!(matches!(scenario.federation.act(&coordinator, suspend), Accepted::Unchanged { .. }));
+    assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Suspended);
+    assert_eq!(voter_plan(&scenario.federation.state).voters.len(), 3, "the suspended site must keep its vote");
     // The site's node and agent may still act, but nothing new is placed there.
     let number = ["nord", "site-b", "site-c"].iter().position(|other| *other == site).unwrap();
-    let by = country.node(number);
-    assert!(country.f.state.is_due(&workload("w"), country.f.clock));
-    country.f.act(&by, Command::Replan { workload: workload("w") });
-    assert_eq!(country.placement("w").cause, Cause::Misplaced);
+    let by = scenario.node(number);
+    assert!(scenario.federation.state.is_due(&workload("w"), scenario.federation.clock));
+    scenario.federation.act(&by, Command::Replan { workload: workload("w") });
+    assert_eq!(scenario.placement("w").cause, Cause::Misplaced);
     assert_eq!(
-        country.placement("w").waiting,
+        scenario.placement("w").waiting,
         Some(Waiting::Fence { cluster: name(&old) }),
         "the move must wait until the old copy has stopped"
     );
-    assert!(matches!(country.receipt("w", &old, 1), Outcome::Accepted(Accepted::Changed { .. })));
-    assert_eq!(country.active("w")[0].cluster, name(&standby));
-    let why = country.f.state.why(&workload("w"), country.f.clock).unwrap();
+    assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(Accepted::Changed { .. })));
+    assert_eq!(scenario.active("w")[0].cluster, name(&standby));
+    let why = scenario.federation.state.why(&workload("w"), scenario.federation.clock).unwrap();
     let there = why.clusters.iter().find(|cluster| cluster.cluster == name(&old)).unwrap();
     assert!(!there.fits());
     let resume = Command::ResumeSite { name: name(&site) };
-    country.f.act(&coordinator, resume.clone());
-    assert!(matches!(country.f.act(&coordinator, resume), Accepted::Unchanged { .. }));
-    assert_eq!(country.f.state.site(&name(&site)).unwrap().value.standing, Standing::Active);
+    scenario.federation.act(&coordinator, resume.clone());
+    assert!(matches!(scenario.federation.act(&coordinator, resume), Accepted::Unchanged { .. }));
+    assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Active);
     let unknown = Command::SuspendSite { name: name("nirgends") };
-    assert!(matches!(country.refused_everywhere(&coordinator, unknown), Refusal::NotFound { .. }));
+    assert!(matches!(scenario.refused_everywhere(&coordinator, unknown), Refusal::NotFound { .. }));
 }
 
 #[test]
 fn unreadable_directive_is_refused_with_our_own_text() {
-    let mut country = Country::new();
-    let node = country.node(0);
-    let order = site_order(&country.f, "site-b");
-    let good = directive(&country.f, order, None);
-    let coordinators = [country.f.coordinator(0), country.f.coordinator(1)];
+    let mut scenario = Scenario::new();
+    let node = scenario.node(0);
+    let order = site_order(&scenario.federation, "site-b");
+    let good = directive(&scenario.federation, order, None);
+    let coordinators = [scenario.federation.coordinator(0), scenario.federation.coordinator(1)];
     let mut broken = signed_by(&good, &coordinators);
     broken.payload.0.pop();
-    let (refusal, _) = country.refused_with(&node, Command::RecordDirective { directive: broken });
+    let (refusal, _) = scenario.refused_with(&node, Command::RecordDirective { directive: broken });
     let reason = "the payload is not JSON of its schema".to_owned();
     assert_eq!(refusal, Refusal::Invalid { field: "directive".to_owned(), reason: Phrase::Text(reason) });
     let zero = Directive { number: 0, ..good.clone() };
-    let zero = record(&country.f, &zero);
-    assert!(matches!(country.refused_everywhere(&node, zero), Refusal::Invalid { .. }));
+    let zero = record(&scenario.federation, &zero);
+    assert!(matches!(scenario.refused_everywhere(&node, zero), Refusal::Invalid { .. }));
     let mut many = signed_by(&good, &coordinators);
     many.signatures = vec![many.signatures[0].clone(); 26];
-    let (refusal, _) = country.refused_with(&node, Command::RecordDirective { directive: many });
+    let (refusal, _) = scenario.refused_with(&node, Command::RecordDirective { directive: many });
     assert!(matches!(refusal, Refusal::Invalid { .. }), "{refusal:?}");
 }

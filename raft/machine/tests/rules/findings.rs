@@ -3,8 +3,8 @@
 use verbund_model::resource::{ReportedFinding, Sealed};
 use verbund_model::{Command, FindingName, Refusal};
 
-use crate::country::{Country, restored};
 use crate::exclusions::{exclude, site_order};
+use crate::scenario::{Scenario, restored};
 use crate::secrets::sealed;
 use crate::support::build::name;
 
@@ -13,36 +13,36 @@ pub fn report(finding: &str, site: &str, sealed: Option<Sealed>) -> Command {
     Command::ReportFinding { finding: ReportedFinding { name: name(finding), site: name(site), summary, sealed } }
 }
 
-fn known(country: &Country) -> Vec<FindingName> {
-    country.f.state.findings().map(|finding| finding.value.name.clone()).collect()
+fn known(scenario: &Scenario) -> Vec<FindingName> {
+    scenario.federation.state.findings().map(|finding| finding.value.name.clone()).collect()
 }
 
 #[test]
 fn only_the_sites_operator_reports_findings() {
-    let mut country = Country::new();
-    let (nord, other) = (country.chefs[0].clone(), country.chefs[1].clone());
-    let command = report("zugang", "nord", Some(sealed(&country, 1, &["nord", "site-b"])));
-    let refusal = country.refused_everywhere(&other, command.clone());
+    let mut scenario = Scenario::new();
+    let (nord, other) = (scenario.chefs[0].clone(), scenario.chefs[1].clone());
+    let command = report("zugang", "nord", Some(sealed(&scenario, 1, &["nord", "site-b"])));
+    let refusal = scenario.refused_everywhere(&other, command.clone());
     assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
-    country.f.act(&nord, command.clone());
-    let again = country.refused_everywhere(&nord, command);
+    scenario.federation.act(&nord, command.clone());
+    let again = scenario.refused_everywhere(&nord, command);
     assert!(matches!(again, Refusal::AlreadyExists { .. }), "{again:?}");
-    country.f.act(&nord, report("protokoll", "nord", None));
-    assert_eq!(known(&country), [name("protokoll"), name("zugang")]);
-    assert_eq!(restored(&country.f.state).head(), country.f.state.head());
+    scenario.federation.act(&nord, report("protokoll", "nord", None));
+    assert_eq!(known(&scenario), [name("protokoll"), name("zugang")]);
+    assert_eq!(restored(&scenario.federation.state).head(), scenario.federation.state.head());
 
     let delete = Command::DeleteFinding { name: name("zugang") };
-    let refusal = country.refused_everywhere(&other, delete.clone());
+    let refusal = scenario.refused_everywhere(&other, delete.clone());
     assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
-    country.f.act(&nord, delete);
-    assert_eq!(known(&country), [name("protokoll")]);
+    scenario.federation.act(&nord, delete);
+    assert_eq!(known(&scenario), [name("protokoll")]);
 }
 
 #[test]
 fn invalid_sealed_details_are_refused() {
-    let mut country = Country::new();
-    let nord = country.chefs[0].clone();
-    let sound = sealed(&country, 1, &["nord"]);
+    let mut scenario = Scenario::new();
+    let nord = scenario.chefs[0].clone();
+    let sound = sealed(&scenario, 1, &["nord"]);
     let mut stranger = sound.clone();
     let recipient = stranger.recipients.pop_first().unwrap().1;
     stranger.recipients.insert(name("site-b"), recipient);
@@ -53,7 +53,7 @@ fn invalid_sealed_details_are_refused() {
         (stranger, "sealed.recipients.site-b.key"),
     ];
     for (sealed, wanted) in wrong {
-        let refusal = country.refused_everywhere(&nord, report("zugang", "nord", Some(sealed)));
+        let refusal = scenario.refused_everywhere(&nord, report("zugang", "nord", Some(sealed)));
         let Refusal::Invalid { field, .. } = &refusal else { panic!("{wanted}: {refusal:?}") };
         assert_eq!(field, wanted);
     }
@@ -61,36 +61,36 @@ fn invalid_sealed_details_are_refused() {
 
 #[test]
 fn findings_about_a_site_have_a_size_limit() {
-    let mut country = Country::new();
-    let nord = country.chefs[0].clone();
-    let large = |country: &Country| {
-        let sealed = sealed(country, 1, &["nord"]);
+    let mut scenario = Scenario::new();
+    let nord = scenario.chefs[0].clone();
+    let large = |scenario: &Scenario| {
+        let sealed = sealed(scenario, 1, &["nord"]);
         Some(Sealed { ciphertext: verbund_model::resource::Der(vec![6; 128 * 1024]), ..sealed })
     };
     for number in 0..7 {
-        let command = report(&format!("f{number}"), "nord", large(&country));
-        country.f.act(&nord, command);
+        let command = report(&format!("f{number}"), "nord", large(&scenario));
+        scenario.federation.act(&nord, command);
     }
-    let command = report("f7", "nord", large(&country));
-    let refusal = country.refused_everywhere(&nord, command);
+    let command = report("f7", "nord", large(&scenario));
+    let refusal = scenario.refused_everywhere(&nord, command);
     assert!(matches!(refusal, Refusal::TooLarge { .. }), "{refusal:?}");
-    country.f.act(&nord, report("f7", "nord", None));
+    scenario.federation.act(&nord, report("f7", "nord", None));
 }
 
 #[test]
 fn exclusion_preview_lists_exposed_findings() {
-    let mut country = Country::new();
-    let (nord, other) = (country.chefs[0].clone(), country.chefs[1].clone());
-    let both = sealed(&country, 1, &["nord", "site-b"]);
-    let alone = sealed(&country, 1, &["nord"]);
-    country.f.act(&nord, report("known", "nord", Some(both.clone())));
-    country.f.act(&nord, report("unknown", "nord", Some(alone)));
-    country.f.act(&nord, report("open", "nord", None));
-    country.f.act(&other, report("own", "site-b", Some(both)));
-    let order = site_order(&country.f, "site-b");
-    let impact = country.f.state.impact(&order, country.f.clock);
+    let mut scenario = Scenario::new();
+    let (nord, other) = (scenario.chefs[0].clone(), scenario.chefs[1].clone());
+    let both = sealed(&scenario, 1, &["nord", "site-b"]);
+    let alone = sealed(&scenario, 1, &["nord"]);
+    scenario.federation.act(&nord, report("known", "nord", Some(both.clone())));
+    scenario.federation.act(&nord, report("unknown", "nord", Some(alone)));
+    scenario.federation.act(&nord, report("open", "nord", None));
+    scenario.federation.act(&other, report("own", "site-b", Some(both)));
+    let order = site_order(&scenario.federation, "site-b");
+    let impact = scenario.federation.state.impact(&order, scenario.federation.clock);
     assert_eq!(impact.findings, [name("known")].into());
-    exclude(&mut country, order);
+    exclude(&mut scenario, order);
     // The findings about the excluded site are deleted.
-    assert_eq!(known(&country), [name("known"), name("open"), name("unknown")]);
+    assert_eq!(known(&scenario), [name("known"), name("open"), name("unknown")]);
 }

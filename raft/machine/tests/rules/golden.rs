@@ -19,7 +19,7 @@ use verbund_model::resource::{
 };
 use verbund_model::{Command, Hash, NodeId, Outcome};
 
-use crate::country::{apply, cluster_spec, ended, observation, spec};
+use crate::scenario::{apply, cluster_spec, ended, observation, spec};
 use crate::support::build::{Ca, Founders, START, Statements, batch, ca_params, document, name, proofs, signed};
 use crate::support::keys::Signer;
 

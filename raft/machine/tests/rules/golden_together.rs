@@ -4,9 +4,9 @@ use verbund_identity::Directive;
 use verbund_model::resource::{Action, Der, FailoverAuthority, Mode, Order, OrgRole, SignedDirective, UserRole};
 use verbund_model::{Command, Hash, Outcome};
 
-use crate::country::spec;
 use crate::exclusions::signed_by;
 use crate::golden::{WRITTEN, WrittenLog, apply_golden};
+use crate::scenario::spec;
 use crate::support::build::name;
 use crate::support::keys::Signer;
 

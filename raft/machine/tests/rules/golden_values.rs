@@ -4,8 +4,8 @@ use verbund_model::resource::{Action, CoordinatorName, FailoverAuthority, Mode, 
 use verbund_model::view::Kind;
 use verbund_model::{Command, Outcome, WrittenResource};
 
-use crate::country::spec;
 use crate::golden::{WRITTEN, WrittenLog, apply_golden};
+use crate::scenario::spec;
 use crate::support::build::name;
 use crate::support::keys::Signer;
 

@@ -7,8 +7,8 @@ use verbund_model::resource::{
 };
 use verbund_model::{Accepted, Command, NodeId, Refusal};
 
-use crate::country::{Country, apply, spec, workload};
 use crate::exclusions::{exclude, site_order};
+use crate::scenario::{Scenario, apply, spec, workload};
 use crate::support::build::name;
 
 const SITES: [&str; 3] = ["nord", "site-b", "site-c"];
@@ -28,52 +28,52 @@ fn conflict(refusal: &Refusal, part: &str) {
 }
 
 /// Changes the voters so that one site's node no longer votes.
-fn without_vote(country: &mut Country, number: usize) {
-    let plan: Vec<NodeId> = voter_plan(&country.f.state).voters.into_iter().collect();
-    let leaving = country.nodes[number].0;
+fn without_vote(scenario: &mut Scenario, number: usize) {
+    let plan: Vec<NodeId> = voter_plan(&scenario.federation.state).voters.into_iter().collect();
+    let leaving = scenario.nodes[number].0;
     assert!(!plan.contains(&leaving), "a leaving site must not vote: {plan:?}");
-    country.f.members(&[&plan], &[leaving]);
+    scenario.federation.members(&[&plan], &[leaving]);
 }
 
 #[test]
 fn site_can_leave_once_nothing_runs_there() {
-    let mut country = Country::new();
-    let ada = country.ada();
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
     let far = Standby { distance: DistanceClass::Betriebsredundant };
     let guarded = Mode::Exclusive { fence: FenceLevel::Guard };
-    country.f.act(&ada, apply("w", spec(guarded, FailoverAuthority::Automatic, Some(far))));
-    let old = country.active("w")[0].clone();
+    scenario.federation.act(&ada, apply("w", spec(guarded, FailoverAuthority::Automatic, Some(far))));
+    let old = scenario.active("w")[0].clone();
     let site = old.cluster.as_str().trim_start_matches("c-").to_owned();
     let number = SITES.iter().position(|other| *other == site).unwrap();
-    let (chef, other) = (country.chefs[number].clone(), country.chefs[(number + 1) % 3].clone());
+    let (chef, other) = (scenario.chefs[number].clone(), scenario.chefs[(number + 1) % 3].clone());
 
-    let refused = country.refused_everywhere(&other, leave(number, LeaveStep::Begin));
+    let refused = scenario.refused_everywhere(&other, leave(number, LeaveStep::Begin));
     assert!(matches!(refused, Refusal::NotAuthorised { .. }), "{refused:?}");
-    conflict(&country.refused_everywhere(&chef, leave(number, LeaveStep::Finish)), "has not begun to leave");
-    assert!(matches!(country.f.act(&chef, leave(number, LeaveStep::Begin)), Accepted::Changed { .. }));
-    assert!(matches!(country.f.act(&chef, leave(number, LeaveStep::Begin)), Accepted::Unchanged { .. }));
-    assert_eq!(country.f.state.site(&name(&site)).unwrap().value.standing, Standing::Leaving);
+    conflict(&scenario.refused_everywhere(&chef, leave(number, LeaveStep::Finish)), "has not begun to leave");
+    assert!(matches!(scenario.federation.act(&chef, leave(number, LeaveStep::Begin)), Accepted::Changed { .. }));
+    assert!(matches!(scenario.federation.act(&chef, leave(number, LeaveStep::Begin)), Accepted::Unchanged { .. }));
+    assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Leaving);
     // Leaving can be cancelled. Then nothing has changed.
-    country.f.act(&chef, leave(number, LeaveStep::Stay));
-    assert_eq!(country.f.state.site(&name(&site)).unwrap().value.standing, Standing::Active);
-    country.f.act(&chef, leave(number, LeaveStep::Begin));
+    scenario.federation.act(&chef, leave(number, LeaveStep::Stay));
+    assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Active);
+    scenario.federation.act(&chef, leave(number, LeaveStep::Begin));
 
-    conflict(&country.refused_everywhere(&chef, leave(number, LeaveStep::Finish)), "have a copy on");
-    assert!(country.f.state.is_due(&workload("w"), country.f.clock));
-    let by = country.node((number + 1) % 3);
-    country.f.act(&by, Command::Replan { workload: workload("w") });
-    country.receipt("w", old.cluster.as_str(), old.epoch);
-    assert!(country.copies("w").iter().all(|(cluster, ..)| *cluster != old.cluster.as_str()));
-    assert!(country.copies("w").iter().any(|(_, role, _)| *role == CopyRole::Active));
+    conflict(&scenario.refused_everywhere(&chef, leave(number, LeaveStep::Finish)), "have a copy on");
+    assert!(scenario.federation.state.is_due(&workload("w"), scenario.federation.clock));
+    let by = scenario.node((number + 1) % 3);
+    scenario.federation.act(&by, Command::Replan { workload: workload("w") });
+    scenario.receipt("w", old.cluster.as_str(), old.epoch);
+    assert!(scenario.copies("w").iter().all(|(cluster, ..)| *cluster != old.cluster.as_str()));
+    assert!(scenario.copies("w").iter().any(|(_, role, _)| *role == CopyRole::Active));
 
-    conflict(&country.refused_everywhere(&chef, leave(number, LeaveStep::Finish)), "votes yet");
-    without_vote(&mut country, number);
-    country.f.act(&chef, leave(number, LeaveStep::Finish));
-    let state = &country.f.state;
+    conflict(&scenario.refused_everywhere(&chef, leave(number, LeaveStep::Finish)), "votes yet");
+    without_vote(&mut scenario, number);
+    scenario.federation.act(&chef, leave(number, LeaveStep::Finish));
+    let state = &scenario.federation.state;
     assert_eq!(state.site(&name(&site)).unwrap().value.standing, Standing::Left);
-    assert_eq!(state.node(&country.nodes[number].0).unwrap().value.standing, NodeStanding::Removed);
+    assert_eq!(state.node(&scenario.nodes[number].0).unwrap().value.standing, NodeStanding::Removed);
     assert!(state.cluster(&old.cluster).is_none());
-    for key in [country.nodes[number].1.id, country.agents[&old.cluster].id] {
+    for key in [scenario.nodes[number].1.id, scenario.agents[&old.cluster].id] {
         assert!(state.key(&key).unwrap().value.revoked, "{key}");
     }
     assert!(
@@ -83,58 +83,58 @@ fn site_can_leave_once_nothing_runs_there() {
     // The organisation stays a member, and its users can still act.
     let organisation = state.organisation(&name(ORGANISATIONS[number])).unwrap();
     assert_eq!(organisation.value.standing, Standing::Active);
-    conflict(&country.refused_everywhere(&chef, leave(number, LeaveStep::Stay)), "has left the federation");
-    let coordinator = country.f.coordinator(0);
+    conflict(&scenario.refused_everywhere(&chef, leave(number, LeaveStep::Stay)), "has left the federation");
+    let coordinator = scenario.federation.coordinator(0);
     for command in [Command::ResumeSite { name: name(&site) }, Command::SuspendSite { name: name(&site) }] {
-        conflict(&country.refused_everywhere(&coordinator, command), "has left the federation");
+        conflict(&scenario.refused_everywhere(&coordinator, command), "has left the federation");
     }
 }
 
 #[test]
 fn organisation_leaves_with_its_sites_and_keys() {
-    let mut country = Country::new();
-    let ada = country.ada();
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
     let parallel = Mode::Parallel { copies: 1 };
-    country.f.act(&ada, apply("w", spec(parallel, FailoverAuthority::Automatic, None)));
-    let at = country.active("w")[0].cluster.to_string();
+    scenario.federation.act(&ada, apply("w", spec(parallel, FailoverAuthority::Automatic, None)));
+    let at = scenario.active("w")[0].cluster.to_string();
     // Picks one of the other sites, where nothing runs.
     let number = (1..3).find(|number| at != format!("c-{}", SITES[*number])).unwrap();
-    let chef = country.chefs[number].clone();
-    country.f.act(&chef, leave_whole(number, LeaveStep::Begin));
-    without_vote(&mut country, number);
-    country.f.act(&chef, leave_whole(number, LeaveStep::Finish));
-    let organisation = country.f.state.organisation(&name(ORGANISATIONS[number])).unwrap();
+    let chef = scenario.chefs[number].clone();
+    scenario.federation.act(&chef, leave_whole(number, LeaveStep::Begin));
+    without_vote(&mut scenario, number);
+    scenario.federation.act(&chef, leave_whole(number, LeaveStep::Finish));
+    let organisation = scenario.federation.state.organisation(&name(ORGANISATIONS[number])).unwrap();
     assert_eq!(organisation.value.standing, Standing::Left);
-    assert_eq!(country.f.state.site(&name(SITES[number])).unwrap().value.standing, Standing::Left);
-    let refused = country.f.refused(&chef, leave_whole(number, LeaveStep::Stay));
+    assert_eq!(scenario.federation.state.site(&name(SITES[number])).unwrap().value.standing, Standing::Left);
+    let refused = scenario.federation.refused(&chef, leave_whole(number, LeaveStep::Stay));
     assert!(matches!(refused, Refusal::KeyRevoked { .. }), "{refused:?}");
 
     // An organisation must delete its workloads before it leaves, wherever they run.
-    country.f.act(&ada, leave_whole(0, LeaveStep::Begin));
-    let refused = country.f.refused(&ada, leave_whole(0, LeaveStep::Finish));
+    scenario.federation.act(&ada, leave_whole(0, LeaveStep::Begin));
+    let refused = scenario.federation.refused(&ada, leave_whole(0, LeaveStep::Finish));
     assert!(matches!(refused, Refusal::Conflict { .. }), "{refused:?}");
 }
 
 #[test]
 fn an_excluded_site_stays_excluded_when_its_organisation_leaves() {
-    let mut country = Country::new();
-    let order = site_order(&country.f, SITES[1]);
-    exclude(&mut country, order);
-    let chef = country.chefs[1].clone();
-    country.f.act(&chef, leave_whole(1, LeaveStep::Finish));
-    assert_eq!(country.f.state.organisation(&name("b")).unwrap().value.standing, Standing::Left);
-    assert_eq!(country.f.state.site(&name(SITES[1])).unwrap().value.standing, Standing::Excluded);
+    let mut scenario = Scenario::new();
+    let order = site_order(&scenario.federation, SITES[1]);
+    exclude(&mut scenario, order);
+    let chef = scenario.chefs[1].clone();
+    scenario.federation.act(&chef, leave_whole(1, LeaveStep::Finish));
+    assert_eq!(scenario.federation.state.organisation(&name("b")).unwrap().value.standing, Standing::Left);
+    assert_eq!(scenario.federation.state.site(&name(SITES[1])).unwrap().value.standing, Standing::Excluded);
 }
 
 #[test]
 fn suspended_site_cannot_leave() {
-    let mut country = Country::new();
-    let (chef, coordinator) = (country.chefs[1].clone(), country.f.coordinator(0));
-    country.f.act(&coordinator, Command::SuspendSite { name: name(SITES[1]) });
-    let refused = country.refused_everywhere(&chef, leave(1, LeaveStep::Begin));
+    let mut scenario = Scenario::new();
+    let (chef, coordinator) = (scenario.chefs[1].clone(), scenario.federation.coordinator(0));
+    scenario.federation.act(&coordinator, Command::SuspendSite { name: name(SITES[1]) });
+    let refused = scenario.refused_everywhere(&chef, leave(1, LeaveStep::Begin));
     assert!(matches!(refused, Refusal::Suspended { .. }), "{refused:?}");
-    let refused = country.refused_everywhere(
-        &country.chefs[2].clone(),
+    let refused = scenario.refused_everywhere(
+        &scenario.chefs[2].clone(),
         Command::Leave { organisation: name("c"), site: Some(name(SITES[1])), step: LeaveStep::Begin },
     );
     conflict(&refused, "belongs to organisation b");
@@ -142,12 +142,12 @@ fn suspended_site_cannot_leave() {
 
 #[test]
 fn leaving_sites_give_up_their_votes() {
-    let mut country = Country::new();
+    let mut scenario = Scenario::new();
     for number in 1..3 {
-        let chef = country.chefs[number].clone();
-        country.f.act(&chef, leave(number, LeaveStep::Begin));
+        let chef = scenario.chefs[number].clone();
+        scenario.federation.act(&chef, leave(number, LeaveStep::Begin));
     }
     // Leaving sites do not vote while another one stays.
-    let plan = voter_plan(&country.f.state).voters;
-    assert_eq!(plan, [country.nodes[0].0].into());
+    let plan = voter_plan(&scenario.federation.state).voters;
+    assert_eq!(plan, [scenario.nodes[0].0].into());
 }

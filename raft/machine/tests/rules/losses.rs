@@ -13,7 +13,7 @@ use crate::support::keys::Signer;
 /// Returns four sites of four organisations. Two of three coordinators must agree.
 fn land() -> Land {
     let mut land = Land::new();
-    land.f.switch_all_on();
+    land.federation.switch_all_on();
     land
 }
 
@@ -49,7 +49,7 @@ fn appointed(f: &mut Federation, sites: &[&str], keys: Vec<verbund_model::Public
 #[test]
 fn two_lost_coordinators_are_replaced_after_37_days() {
     let mut land = land();
-    let (last, f) = (land.f.coordinator(0), &mut land.f);
+    let (last, f) = (land.federation.coordinator(0), &mut land.federation);
     let declare = lost(f, &[1, 2], None);
     f.act(&last, declare.clone());
     let at = f.state.time() + LOSS_NOTICE;
@@ -75,7 +75,7 @@ fn two_lost_coordinators_are_replaced_after_37_days() {
 fn used_key_is_no_longer_declared_lost() {
     for sign in [Command::ProveCoordinator {}, Command::OpenSession {}, rule("da")] {
         let mut land = land();
-        let (last, there, f) = (land.f.coordinator(0), land.f.coordinator(1), &mut land.f);
+        let (last, there, f) = (land.federation.coordinator(0), land.federation.coordinator(1), &mut land.federation);
         let declare = lost(f, &[1, 2], None);
         f.act(&last, declare);
         f.wait_until(f.clock + LOSS_NOTICE / 2);
@@ -96,7 +96,7 @@ fn used_key_is_no_longer_declared_lost() {
 #[test]
 fn coordinator_cannot_replace_the_others_alone() {
     let mut land = land();
-    let (greedy, f) = (land.f.coordinator(0), &mut land.f);
+    let (greedy, f) = (land.federation.coordinator(0), &mut land.federation);
     let declare = lost(f, &[1, 2], None);
     f.act(&greedy, declare);
     // A single coordinator cannot decide, neither before nor after the notice.
@@ -132,7 +132,7 @@ fn coordinator_cannot_replace_the_others_alone() {
 #[test]
 fn replaceable_coordinators_cannot_be_declared_lost() {
     let mut land = land();
-    let (first, ada, f) = (land.f.coordinator(0), land.f.ada(), &mut land.f);
+    let (first, ada, f) = (land.federation.coordinator(0), land.federation.ada(), &mut land.federation);
     let one = lost(f, &[1], None);
     refused(f, &first, one, "2 other coordinators live");
     let own = lost(f, &[0, 1], None);
@@ -150,7 +150,7 @@ fn replaceable_coordinators_cannot_be_declared_lost() {
 #[test]
 fn two_thirds_of_sites_can_declare_keys_lost() {
     let mut land = land();
-    let f = &mut land.f;
+    let f = &mut land.federation;
     let ada = f.ada();
     f.bind(&ada, "kost", "ada", UserRole::Plattformbetreiber, &[]);
     let all = [0, 1, 2];

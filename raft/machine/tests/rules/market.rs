@@ -1,4 +1,4 @@
-//! A country in which `b` offers a service and `kost` orders it.
+//! A scenario in which `b` offers a service and `kost` orders it.
 
 use serde_json::Value;
 use verbund_machine::{Entry, LogEntry};
@@ -9,14 +9,14 @@ use verbund_model::resource::{
 };
 use verbund_model::{Accepted, Command, Document, WrittenResource};
 
-use crate::country::{Country, cluster_spec, spec};
+use crate::scenario::{Scenario, cluster_spec, spec};
 use crate::support::build::{at, name};
 use crate::support::keys::Signer;
 
 pub const DAY: Millis = 24 * 60 * 60 * 1000;
 
 pub struct Market {
-    pub country: Country,
+    pub scenario: Scenario,
     pub customer: Signer,
     pub provider: Signer,
 }
@@ -60,22 +60,24 @@ impl Market {
     }
 
     pub fn with_format(format: u32) -> Self {
-        let mut country = Country::new();
-        country.f.switch_on(format);
-        for (site, chef) in ["nord", "site-b", "site-c"].into_iter().zip(country.chefs.clone()) {
+        let mut scenario = Scenario::new();
+        scenario.federation.switch_on(format);
+        for (site, chef) in ["nord", "site-b", "site-c"].into_iter().zip(scenario.chefs.clone()) {
             let (cluster, spec) =
                 (format!("c-{site}"), ClusterSpec { networks: [Network::Landesnetz].into(), ..cluster_spec() });
-            let agent_key = country.agent(&cluster).key;
-            country.f.act(&chef, Command::ApplyCluster { name: name(&cluster), site: name(site), spec, agent_key });
+            let agent_key = scenario.agent(&cluster).key;
+            scenario
+                .federation
+                .act(&chef, Command::ApplyCluster { name: name(&cluster), site: name(site), spec, agent_key });
         }
-        Self::on(country)
+        Self::on(scenario)
     }
 
     /// Publishes the entry `postgresql`, and gives all organisations their keys.
-    pub fn on(mut country: Country) -> Self {
-        let (customer, provider) = (country.ada(), country.chefs[1].clone());
-        country.f.bind(&provider, "b", "chef", UserRole::Softwarebetreiber, &[]);
-        let mut market = Self { country, customer, provider };
+    pub fn on(mut scenario: Scenario) -> Self {
+        let (customer, provider) = (scenario.ada(), scenario.chefs[1].clone());
+        scenario.federation.bind(&provider, "b", "chef", UserRole::Softwarebetreiber, &[]);
+        let mut market = Self { scenario, customer, provider };
         (0..3).for_each(|number| market.new_key(number));
         market.provide(publish("postgresql", &verbund_samples::offer()));
         market
@@ -94,19 +96,20 @@ impl Market {
     }
 
     pub fn new_key(&mut self, number: usize) {
-        let (organisation, key) = (name(["kost", "b", "c"][number]), self.country.f.ring.p384().key);
+        let (organisation, key) = (name(["kost", "b", "c"][number]), self.scenario.federation.ring.p384().key);
         let resource = WrittenResource::OrganisationKey(OrganisationKey {
             organisation,
             key,
             holders: [].into(),
             former: Der(vec![]),
         });
-        self.country.f.act(&self.country.chefs[number].clone(), Command::Apply { resource });
+        self.scenario.federation.act(&self.scenario.chefs[number].clone(), Command::Apply { resource });
     }
 
     /// The log cannot open a part, so any bytes will do.
     pub fn sealed(&self, parties: &[&str]) -> SealedPart {
-        let key = |party: &str| self.country.f.state.organisation_key(&name(party)).unwrap().value.key.clone();
+        let key =
+            |party: &str| self.scenario.federation.state.organisation_key(&name(party)).unwrap().value.key.clone();
         let recipients =
             parties.iter().map(|party| (name(party), Recipient { key: key(party), sealed: Der(vec![7; 161]) }));
         SealedPart { ciphertext: Der(vec![7; 369]), recipients: recipients.collect() }
@@ -139,16 +142,16 @@ impl Market {
 
     /// Takes a step of the order `db`, as the party whose step it is.
     pub fn step(&mut self, step: OrderStep) -> Accepted {
-        self.country.f.act(&self.author(&step), order(step))
+        self.scenario.federation.act(&self.author(&step), order(step))
     }
 
     pub fn provide(&mut self, command: Command) -> Accepted {
-        self.country.f.act(&self.provider, command)
+        self.scenario.federation.act(&self.provider, command)
     }
 
     #[track_caller]
     pub fn refused(&mut self, author: &Signer, command: Command, part: &str) {
-        let refusal = self.country.refused_everywhere(author, command).to_string();
+        let refusal = self.scenario.refused_everywhere(author, command).to_string();
         assert!(refusal.contains(part), "{refusal}");
     }
 
@@ -158,7 +161,7 @@ impl Market {
     }
 
     pub fn order(&self) -> ServiceOrder {
-        self.country.f.state.order(&name("db")).unwrap().value.clone()
+        self.scenario.federation.state.order(&name("db")).unwrap().value.clone()
     }
 
     pub fn state(&self) -> OrderState {
@@ -166,7 +169,7 @@ impl Market {
     }
 
     pub fn statement(&self, month: &str) -> MonthlyStatement {
-        self.country.f.state.statement(&(name("db"), name(month))).unwrap().value.clone()
+        self.scenario.federation.state.statement(&(name("db"), name(month))).unwrap().value.clone()
     }
 
     /// Places an order of plan `s`, and applies its workload.
@@ -184,23 +187,23 @@ impl Market {
     }
 
     pub fn cluster(&self) -> String {
-        self.country.active("db")[0].cluster.to_string()
+        self.scenario.active("db")[0].cluster.to_string()
     }
 
     pub fn report(&mut self, phase: CopyPhase) {
-        let copy = self.country.active("db").remove(0);
+        let copy = self.scenario.active("db").remove(0);
         let (agent, copies) = (
-            self.country.agent(copy.cluster.as_str()),
+            self.scenario.agent(copy.cluster.as_str()),
             vec![CopyReport { workload: name("db"), epoch: copy.epoch, phase }],
         );
-        self.country.f.act(&agent, Command::ReportCopies { cluster: copy.cluster, copies });
+        self.scenario.federation.act(&agent, Command::ReportCopies { cluster: copy.cluster, copies });
     }
 
     pub fn delete_workload(&mut self) {
         self.provide(Command::DeleteWorkload { name: name("db") });
-        let copies = self.country.f.state.placement(&name("db")).map(|held| held.value.copies.clone());
+        let copies = self.scenario.federation.state.placement(&name("db")).map(|held| held.value.copies.clone());
         for copy in copies.unwrap_or_default() {
-            self.country.receipt("db", copy.cluster.as_str(), copy.epoch);
+            self.scenario.receipt("db", copy.cluster.as_str(), copy.epoch);
         }
     }
 
@@ -212,7 +215,7 @@ impl Market {
 
     /// Moves the clock, with an entry every two minutes while an order is measured. Unsigned entries are the quickest.
     pub fn keep_quorum_until(&mut self, time: Millis) {
-        let f = &mut self.country.f;
+        let f = &mut self.scenario.federation;
         if f.state.statements().any(|held| held.value.is_measuring()) {
             for stamp in (f.state.time()..time).step_by(120_000) {
                 f.index += 1;
@@ -226,14 +229,14 @@ impl Market {
     /// Submits what a leader would, and returns the number of commands.
     pub fn do_due_work(&mut self) -> usize {
         let mut commands = 0;
-        while self.country.f.state.has_month_to_close(self.country.f.clock) {
-            self.country.f.act(&self.country.node(0), Command::CloseMonth {});
+        while self.scenario.federation.state.has_month_to_close(self.scenario.federation.clock) {
+            self.scenario.federation.act(&self.scenario.node(0), Command::CloseMonth {});
             commands += 1;
         }
         commands
     }
 
     pub fn wait(&mut self, millis: Millis) {
-        self.wait_until(self.country.f.clock + millis);
+        self.wait_until(self.scenario.federation.clock + millis);
     }
 }

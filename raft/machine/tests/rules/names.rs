@@ -5,7 +5,7 @@ use verbund_model::resource::{CopyPhase, CopyReport, DnsZone, FailoverAuthority,
 use verbund_model::view::Kind;
 use verbund_model::{Command, Refusal};
 
-use crate::country::{Country, apply, restored, spec, unreachable};
+use crate::scenario::{Scenario, apply, restored, spec, unreachable};
 use crate::support::build::name;
 
 fn written(resource: Value) -> Command {
@@ -29,24 +29,24 @@ fn addresses(ip: &str) -> Command {
 }
 
 /// Creates the zone `dvc.example`, and the addresses of a cluster.
-pub fn name_one(country: &mut Country) {
-    country.f.act(&country.f.coordinator(0), zone("dvc.example", "kost"));
-    country.f.act(&country.chefs[1], addresses("192.0.2.1"));
+pub fn name_one(scenario: &mut Scenario) {
+    scenario.federation.act(&scenario.federation.coordinator(0), zone("dvc.example", "kost"));
+    scenario.federation.act(&scenario.chefs[1], addresses("192.0.2.1"));
 }
 
-/// Returns a country in which the workload `w` has the name `a.fach.dvc.example`.
-fn country() -> Country {
-    let mut country = Country::new();
-    country.f.switch_all_on();
-    name_one(&mut country);
-    country.f.act(&country.f.coordinator(0), zone("b.dvc.example", "b"));
-    country.f.act(&country.ada(), apply("w", named(&["a.fach.dvc.example"], 2)));
-    country
+/// Returns a scenario in which the workload `w` has the name `a.fach.dvc.example`.
+fn scenario() -> Scenario {
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    name_one(&mut scenario);
+    scenario.federation.act(&scenario.federation.coordinator(0), zone("b.dvc.example", "b"));
+    scenario.federation.act(&scenario.ada(), apply("w", named(&["a.fach.dvc.example"], 2)));
+    scenario
 }
 
 #[test]
 fn name_must_be_free_and_in_a_zone_of_the_organisation() {
-    let mut country = country();
+    let mut scenario = scenario();
     let many: Vec<String> = (0..9).map(|number| format!("n{number}.dvc.example")).collect();
     let many: Vec<&str> = many.iter().map(String::as_str).collect();
     let cases = [
@@ -60,41 +60,44 @@ fn name_must_be_free_and_in_a_zone_of_the_organisation() {
         (named(&many, 2), "spec.names"),
     ];
     for (wanted, said) in cases {
-        let refusal = country.refused_everywhere(&country.ada(), apply("v", wanted)).to_string();
+        let refusal = scenario.refused_everywhere(&scenario.ada(), apply("v", wanted)).to_string();
         assert!(refusal.contains(said), "{refusal}");
     }
-    country.f.act(&country.ada(), apply("v", named(&many[..8], 60)));
+    scenario.federation.act(&scenario.ada(), apply("v", named(&many[..8], 60)));
 }
 
 #[test]
 fn name_is_free_again_when_its_workload_drops_it() {
-    let mut country = country();
-    let state = restored(&country.f.state);
+    let mut scenario = scenario();
+    let state = restored(&scenario.federation.state);
     assert!(state.named(&name("a.fach.dvc.example")).is_some() && state.has_names_below(&name("fach.dvc.example")));
-    country.f.act(&country.ada(), apply("w", named(&[], 2)));
-    assert!(!country.f.state.has_names_below(&name("fach.dvc.example")));
-    country.f.act(&country.ada(), apply("v", named(&["a.fach.dvc.example"], 2)));
+    scenario.federation.act(&scenario.ada(), apply("w", named(&[], 2)));
+    assert!(!scenario.federation.state.has_names_below(&name("fach.dvc.example")));
+    scenario.federation.act(&scenario.ada(), apply("v", named(&["a.fach.dvc.example"], 2)));
 }
 
 #[test]
 fn name_ends_when_its_zone_drops_the_organisation() {
-    let mut country = country();
-    country.f.act(&country.f.coordinator(0), zone("dvc.example", "b"));
-    assert!(country.f.state.named(&name("a.fach.dvc.example")).is_none());
+    let mut scenario = scenario();
+    scenario.federation.act(&scenario.federation.coordinator(0), zone("dvc.example", "b"));
+    assert!(scenario.federation.state.named(&name("a.fach.dvc.example")).is_none());
 }
 
 #[test]
 fn name_of_a_parallel_workload_leads_to_ready_copies() {
-    let mut country = country();
-    let leads_to = |country: &Country| country.f.state.leads_to(&name("w")).into_iter().cloned().collect::<Vec<_>>();
-    let active = country.active("w");
-    assert_eq!(leads_to(&country).len(), 2);
+    let mut scenario = scenario();
+    let leads_to =
+        |scenario: &Scenario| scenario.federation.state.leads_to(&name("w")).into_iter().cloned().collect::<Vec<_>>();
+    let active = scenario.active("w");
+    assert_eq!(leads_to(&scenario).len(), 2);
     let (cluster, epoch) = (active[0].cluster.clone(), active[0].epoch);
     let copies = vec![CopyReport { workload: name("w"), epoch, phase: CopyPhase::Ready }];
-    country.f.act(&country.agent(cluster.as_str()), Command::ReportCopies { cluster: cluster.clone(), copies });
-    assert_eq!(leads_to(&country), std::slice::from_ref(&cluster));
-    country.find(&unreachable(cluster.as_str().trim_start_matches("c-"), 0));
-    assert!(!leads_to(&country).is_empty() && !leads_to(&country).contains(&cluster));
+    scenario
+        .federation
+        .act(&scenario.agent(cluster.as_str()), Command::ReportCopies { cluster: cluster.clone(), copies });
+    assert_eq!(leads_to(&scenario), std::slice::from_ref(&cluster));
+    scenario.find(&unreachable(cluster.as_str().trim_start_matches("c-"), 0));
+    assert!(!leads_to(&scenario).is_empty() && !leads_to(&scenario).contains(&cluster));
 }
 
 /// Returns the zone `dvc.example` with one more field.
@@ -110,14 +113,14 @@ fn aliases_and_keys_with_underscores_need_format_7() {
     let key = zone_with("updates", json!({ "server": "ns.example:53", "keyName": "ddns_key" }));
 
     for zone in [aliases, key] {
-        let mut country = Country::new();
-        let (coordinator, command) = (country.f.coordinator(0), written(json!({ "zone": zone })));
-        country.f.switch_on(6);
-        assert!(matches!(country.refused_everywhere(&coordinator, command.clone()), Refusal::Malformed { .. }));
+        let mut scenario = Scenario::new();
+        let (coordinator, command) = (scenario.federation.coordinator(0), written(json!({ "zone": zone })));
+        scenario.federation.switch_on(6);
+        assert!(matches!(scenario.refused_everywhere(&coordinator, command.clone()), Refusal::Malformed { .. }));
 
-        country.f.switch_on(7);
-        country.f.act(&coordinator, command);
-        let stored = restored(&country.f.state).zone_of(&name("dvc.example")).cloned();
+        scenario.federation.switch_on(7);
+        scenario.federation.act(&coordinator, command);
+        let stored = restored(&scenario.federation.state).zone_of(&name("dvc.example")).cloned();
         assert_eq!(stored, Some(serde_json::from_value(zone).unwrap()));
     }
 }
@@ -144,27 +147,30 @@ fn zone_without_aliases_keeps_its_bytes() {
 
 #[test]
 fn alias_must_be_for_a_name_in_the_zone() {
-    let mut country = country();
+    let mut scenario = scenario();
     let zone = zone_with("acmeAliases", json!({ "fach.amt.example": "acme.amt.example" }));
 
-    let refusal = country.refused_everywhere(&country.f.coordinator(0), written(json!({ "zone": zone })));
+    let refusal = scenario.refused_everywhere(&scenario.federation.coordinator(0), written(json!({ "zone": zone })));
     assert!(refusal.to_string().contains("must be in the zone"), "{refusal}");
 }
 
 #[test]
 fn only_coordinators_write_zones() {
-    let mut country = country();
+    let mut scenario = scenario();
     for command in [zone("mine.example", "kost"), Command::Delete { kind: Kind::Zone, name: "dvc.example".into() }] {
-        assert!(matches!(country.f.refused(&country.ada(), command), Refusal::NotAuthorised { .. }));
+        assert!(matches!(scenario.federation.refused(&scenario.ada(), command), Refusal::NotAuthorised { .. }));
     }
 }
 
 #[test]
 fn only_the_operator_of_a_cluster_sets_its_addresses() {
-    let mut country = country();
-    assert!(matches!(country.f.refused(&country.ada(), addresses("192.0.2.1")), Refusal::NotAuthorised { .. }));
-    let operator = country.chefs[1].clone();
-    assert!(matches!(country.f.refused(&operator, addresses("0.0.0.0")), Refusal::Invalid { .. }));
-    country.f.act(&operator, addresses("2001:db8::1"));
-    assert_eq!(restored(&country.f.state).head(), country.f.state.head());
+    let mut scenario = scenario();
+    assert!(matches!(
+        scenario.federation.refused(&scenario.ada(), addresses("192.0.2.1")),
+        Refusal::NotAuthorised { .. }
+    ));
+    let operator = scenario.chefs[1].clone();
+    assert!(matches!(scenario.federation.refused(&operator, addresses("0.0.0.0")), Refusal::Invalid { .. }));
+    scenario.federation.act(&operator, addresses("2001:db8::1"));
+    assert_eq!(restored(&scenario.federation.state).head(), scenario.federation.state.head());
 }

@@ -6,8 +6,8 @@ use verbund_model::Command;
 use verbund_model::catalogue::OrderStep;
 use verbund_samples::offer;
 
-use crate::country::Country;
 use crate::market::{Market, publish};
+use crate::scenario::Scenario;
 use crate::support::build::name;
 
 fn with(changes: &[(&str, Value)]) -> Value {
@@ -17,7 +17,7 @@ fn with(changes: &[(&str, Value)]) -> Value {
 }
 
 fn versions(market: &Market) -> Vec<String> {
-    market.country.f.state.catalogue_versions().map(|held| held.value.version.to_string()).collect()
+    market.scenario.federation.state.catalogue_versions().map(|held| held.value.version.to_string()).collect()
 }
 
 #[test]
@@ -79,11 +79,11 @@ fn largest_offer_is_accepted() {
 
 #[test]
 fn entry_of_an_earlier_release_stays_a_draft() {
-    let mut country = Country::new();
-    let (chef, free) = (country.chefs[1].clone(), json!({"plans": "klein und groß"}));
-    country.f.act(&chef, publish("alt", &free));
-    country.f.switch_all_on();
-    let mut market = Market::on(country);
+    let mut scenario = Scenario::new();
+    let (chef, free) = (scenario.chefs[1].clone(), json!({"plans": "klein und groß"}));
+    scenario.federation.act(&chef, publish("alt", &free));
+    scenario.federation.switch_all_on();
+    let mut market = Market::on(scenario);
     assert!(matches!(market.provide(publish("alt", &free)), verbund_model::Accepted::Unchanged { .. }));
     market.provide(publish("frei", &json!({"titel": "Ablage"})));
     for draft in ["alt", "frei"] {

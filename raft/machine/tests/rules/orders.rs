@@ -6,9 +6,9 @@ use verbund_model::local::{Month, months_later};
 use verbund_model::resource::{Action, CopyPhase, Schutzbedarf, UserRole};
 use verbund_model::{Accepted, Command, Hash};
 
-use crate::country::{restored, unreachable};
 use crate::exclusions::{exclude, organisation_order};
 use crate::market::{DAY, Market, order, ordered_spec, publish, shared_workload, workload};
+use crate::scenario::{restored, unreachable};
 use crate::support::build::name;
 
 /// Returns a market whose order has this state.
@@ -71,9 +71,9 @@ fn each_step_is_refused_outside_its_states() {
 fn only_its_party_takes_a_step() {
     let mut market = reaching(State::Waiting);
     let (customer, provider, third) =
-        (market.customer.clone(), market.provider.clone(), market.country.chefs[2].clone());
-    market.country.f.bind(&third, "c", "chef", UserRole::CloudServiceKunde, &[]);
-    let coordinator = market.country.f.coordinator(0);
+        (market.customer.clone(), market.provider.clone(), market.scenario.chefs[2].clone());
+    market.scenario.federation.bind(&third, "c", "chef", UserRole::CloudServiceKunde, &[]);
+    let coordinator = market.scenario.federation.coordinator(0);
     for (author, step) in [(&customer, Step::Approve {}), (&third, Step::Approve {}), (&coordinator, Step::Approve {})]
     {
         market.refused(author, order(step), "cloud-service-anbieter");
@@ -185,7 +185,11 @@ fn service_and_data_stay_until_their_periods_end() {
     market.step(Step::Stopped {});
     assert_eq!(market.order().access, None);
     let may_clear = |market: &Market| {
-        market.country.f.state.authorise_clearing(&market.provider.id, &name("db"), market.country.f.clock)
+        market.scenario.federation.state.authorise_clearing(
+            &market.provider.id,
+            &name("db"),
+            market.scenario.federation.clock,
+        )
     };
     assert!(may_clear(&market).unwrap_err().to_string().contains("must keep the data"));
     market.refused_step(Step::Cleared {}, "is not over before");
@@ -197,7 +201,7 @@ fn service_and_data_stay_until_their_periods_end() {
     market.wait_until(forgotten - DAY);
     assert_eq!(market.state(), State::Closed);
     market.wait_until(forgotten);
-    let state = restored(&market.country.f.state);
+    let state = restored(&market.scenario.federation.state);
     assert_eq!((state.orders().count(), state.statements().count()), (0, 0));
 }
 
@@ -206,18 +210,18 @@ fn site_that_is_lost_while_an_order_is_provided_costs_the_customer_nothing() {
     let mut market = Market::new();
     market.begin(&[]);
     let lost = market.cluster();
-    market.country.find(&unreachable(lost.strip_prefix("c-").unwrap(), 0));
+    market.scenario.find(&unreachable(lost.strip_prefix("c-").unwrap(), 0));
     assert!(market.cluster() != lost && market.state() == State::Providing);
-    assert_eq!(market.country.f.state.statements().count(), 0);
+    assert_eq!(market.scenario.federation.state.statements().count(), 0);
     market.report(CopyPhase::Ready);
     market.step(Step::Provided {});
     market.wait(40 * DAY);
-    assert!(market.country.f.state.statements().all(|held| held.value.downtime_millis == 0));
+    assert!(market.scenario.federation.state.statements().all(|held| held.value.downtime_millis == 0));
 }
 
 fn exclude_provider(market: &mut Market) {
-    let directive = organisation_order(&market.country.f, "b");
-    exclude(&mut market.country, directive);
+    let directive = organisation_order(&market.scenario.federation, "b");
+    exclude(&mut market.scenario, directive);
 }
 
 #[test]
@@ -244,10 +248,11 @@ fn excluded_provider_charges_nothing_and_has_no_minimum_term() {
     market.activate(&["nord"]);
     exclude_provider(&mut market);
     market.wait(70 * DAY);
-    let totals: Vec<String> = market.country.f.state.statements().map(|held| held.value.total.to_string()).collect();
+    let totals: Vec<String> =
+        market.scenario.federation.state.statements().map(|held| held.value.total.to_string()).collect();
     assert_eq!(totals, ["10"], "only the set-up is charged");
     market.step(Step::End {});
-    assert!(market.order().is_over(market.country.f.clock));
+    assert!(market.order().is_over(market.scenario.federation.clock));
 }
 
 #[test]
@@ -266,20 +271,20 @@ fn exclusion_of_the_provider_does_not_shorten_a_notice_period() {
 fn customer_stops_the_workload_of_an_excluded_provider() {
     let mut market = Market::new();
     market.activate(&["nord"]);
-    let copy = market.country.active("db").remove(0);
+    let copy = market.scenario.active("db").remove(0);
     exclude_provider(&mut market);
     market.step(Step::End {});
     assert!(matches!(market.step(Step::End {}), Accepted::Unchanged { .. }));
-    market.country.receipt("db", copy.cluster.as_str(), copy.epoch);
+    market.scenario.receipt("db", copy.cluster.as_str(), copy.epoch);
     assert_eq!(market.state(), State::Closed);
-    let (other, f) = (market.country.chefs[2].clone(), &mut market.country.f);
+    let (other, f) = (market.scenario.chefs[2].clone(), &mut market.scenario.federation);
     f.bind(&other, "c", "chef", UserRole::Softwarebetreiber, &[]);
     market.refused(&other, workload("c", None, ordered_spec()), "may have left data");
 }
 
 /// Lets `c` take a workload of the excluded provider over.
 fn hand_over(market: &mut Market, workload: &str) {
-    let (taker, f) = (market.country.chefs[2].clone(), &mut market.country.f);
+    let (taker, f) = (market.scenario.chefs[2].clone(), &mut market.scenario.federation);
     f.bind(&taker, "c", "chef", UserRole::Softwarebetreiber, &[]);
     let action = Action::HandOverWorkload { workload: name(workload), organisation: name("c") };
     let Accepted::Waiting { subject, .. } = f.act(&f.coordinator(0), Command::Propose { action }) else { panic!() };
@@ -317,7 +322,7 @@ fn new_operator_of_the_workload_becomes_the_provider() {
     assert_eq!((after.provider, after.state, after.access), (name("c"), State::Active, None));
     market.step(Step::SetAccess { access: market.sealed(&["kost", "c"]) });
     market.wait(70 * DAY);
-    let last = &market.country.f.state.statements().last().unwrap().value;
+    let last = &market.scenario.federation.state.statements().last().unwrap().value;
     assert!(!last.lines.is_empty() && last.lines.iter().all(|line| line.provider == name("c")));
 }
 
@@ -330,7 +335,7 @@ fn customer_reports_an_incident_although_nothing_runs() {
         reason: "x".to_owned(),
         customer: Some(name("kost")),
     };
-    market.country.f.act(&market.customer, open);
-    assert_eq!(market.country.f.state.incident(&name("haengt")).unwrap().value.cluster, name("nowhere"));
+    market.scenario.federation.act(&market.customer, open);
+    assert_eq!(market.scenario.federation.state.incident(&name("haengt")).unwrap().value.cluster, name("nowhere"));
     market.provide(Command::CloseIncident { name: name("haengt") });
 }

@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 use verbund_model::resource::{OrgRole, UserRole};
 use verbund_model::{Accepted, Command, Refusal};
 
-use crate::country::{Country, apply, spec};
+use crate::scenario::{Scenario, apply, spec};
 use crate::support::build::{ALL_ROLES, name};
 use crate::support::keys::Signer;
 
 use OrgRole::{CloudServiceKunde, Koordinierungsstelle, Plattformbetreiber, Softwarebetreiber};
 
-fn country() -> Country {
-    let mut country = Country::new();
-    country.f.switch_all_on();
-    country
+fn scenario() -> Scenario {
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    scenario
 }
 
 fn roles(organisation: &str, roles: &[OrgRole]) -> Command {
@@ -27,8 +27,8 @@ fn update(organisation: &str, display_name: Option<&str>, contact: Option<&str>)
 }
 
 /// Creates an organisation with few roles. Returns its administrator's key.
-fn small(country: &mut Country) -> Signer {
-    let (key, coordinator) = (country.f.ring.p256(), country.f.coordinator(0));
+fn small(scenario: &mut Scenario) -> Signer {
+    let (key, coordinator) = (scenario.federation.ring.p256(), scenario.federation.coordinator(0));
     let create = Command::CreateOrganisation {
         name: name("amt"),
         display_name: "Amt".to_owned(),
@@ -36,89 +36,89 @@ fn small(country: &mut Country) -> Signer {
         administrator: name("chef"),
         administrator_key: key.key.clone(),
     };
-    country.f.act(&coordinator, create);
+    scenario.federation.act(&coordinator, create);
     key
 }
 
-fn refused(country: &mut Country, author: &Signer, command: Command, part: &str) {
-    let refusal = country.refused_everywhere(author, command).to_string();
+fn refused(scenario: &mut Scenario, author: &Signer, command: Command, part: &str) {
+    let refusal = scenario.refused_everywhere(author, command).to_string();
     assert!(refusal.contains(part), "{refusal}");
 }
 
-fn found(country: &Country, organisation: &str) -> BTreeSet<OrgRole> {
-    country.f.state.organisation(&name(organisation)).unwrap().value.roles.clone()
+fn found(scenario: &Scenario, organisation: &str) -> BTreeSet<OrgRole> {
+    scenario.federation.state.organisation(&name(organisation)).unwrap().value.roles.clone()
 }
 
 #[test]
 fn organisation_sets_its_name_and_contact() {
-    let mut country = country();
-    let chef = small(&mut country);
+    let mut scenario = scenario();
+    let chef = small(&mut scenario);
     let line = "Leitstelle, cloud@amt.example, 030 1234";
-    country.f.act(&chef, update("amt", Some("Amt für Digitales"), Some(line)));
-    let state = &country.f.state;
+    scenario.federation.act(&chef, update("amt", Some("Amt für Digitales"), Some(line)));
+    let state = &scenario.federation.state;
     assert_eq!(state.organisation(&name("amt")).unwrap().value.display_name, "Amt für Digitales");
     assert_eq!(state.contact(&name("amt")).unwrap().value.contact, line);
-    let again = country.f.act(&chef, update("amt", Some("Amt für Digitales"), Some(line)));
+    let again = scenario.federation.act(&chef, update("amt", Some("Amt für Digitales"), Some(line)));
     assert!(matches!(again, Accepted::Unchanged { .. }), "{again:?}");
-    country.f.act(&chef, update("amt", None, Some("")));
-    assert!(country.f.state.contact(&name("amt")).is_none());
+    scenario.federation.act(&chef, update("amt", None, Some("")));
+    assert!(scenario.federation.state.contact(&name("amt")).is_none());
     // Nobody else can change the roles, not even the coordinator who created the organisation.
-    let (ada, coordinator) = (country.ada(), country.f.coordinator(0));
+    let (ada, coordinator) = (scenario.ada(), scenario.federation.coordinator(0));
     for other in [ada, coordinator] {
-        refused(&mut country, &other, update("amt", Some("x"), None), "in organisation amt");
+        refused(&mut scenario, &other, update("amt", Some("x"), None), "in organisation amt");
     }
     for (title, contact) in [(Some(" "), None), (None, Some("a\nb")), (Some("a\u{7}"), None)] {
-        let refusal = country.refused_everywhere(&chef, update("amt", title, contact));
+        let refusal = scenario.refused_everywhere(&chef, update("amt", title, contact));
         assert!(matches!(refusal, Refusal::Invalid { .. }), "{refusal:?}");
     }
 }
 
 #[test]
 fn only_coordinators_change_organisation_roles() {
-    let mut country = country();
-    let (chef, coordinator) = (small(&mut country), country.f.coordinator(1));
+    let mut scenario = scenario();
+    let (chef, coordinator) = (small(&mut scenario), scenario.federation.coordinator(1));
     let bind = |role| Command::BindRole { organisation: name("amt"), user: name("chef"), role, sites: [].into() };
-    refused(&mut country, &chef, bind(UserRole::Softwarebetreiber), "no role that lets it give");
+    refused(&mut scenario, &chef, bind(UserRole::Softwarebetreiber), "no role that lets it give");
     let more = roles("amt", &[CloudServiceKunde, Koordinierungsstelle, Softwarebetreiber]);
-    refused(&mut country, &chef, more.clone(), "a coordinator");
-    country.f.act(&coordinator, more.clone());
-    assert!(matches!(country.f.act(&coordinator, more), Accepted::Unchanged { .. }));
-    country.f.act(&chef, bind(UserRole::Softwarebetreiber));
+    refused(&mut scenario, &chef, more.clone(), "a coordinator");
+    scenario.federation.act(&coordinator, more.clone());
+    assert!(matches!(scenario.federation.act(&coordinator, more), Accepted::Unchanged { .. }));
+    scenario.federation.act(&chef, bind(UserRole::Softwarebetreiber));
     // An organisation keeps a role as long as a user's role depends on it.
     let fewer = roles("amt", &[CloudServiceKunde]);
-    refused(&mut country, &coordinator, fewer.clone(), "user amt.chef has the role softwarebetreiber");
+    refused(&mut scenario, &coordinator, fewer.clone(), "user amt.chef has the role softwarebetreiber");
     let unbind =
         Command::UnbindRole { organisation: name("amt"), user: name("chef"), role: UserRole::Softwarebetreiber };
-    country.f.act(&chef, unbind);
-    country.f.act(&coordinator, fewer);
-    assert_eq!(found(&country, "amt"), [CloudServiceKunde].into());
-    refused(&mut country, &coordinator, roles("amt", &[]), "at least one role");
-    refused(&mut country, &coordinator, roles("nirgends", &[CloudServiceKunde]), "does not exist");
+    scenario.federation.act(&chef, unbind);
+    scenario.federation.act(&coordinator, fewer);
+    assert_eq!(found(&scenario, "amt"), [CloudServiceKunde].into());
+    refused(&mut scenario, &coordinator, roles("amt", &[]), "at least one role");
+    refused(&mut scenario, &coordinator, roles("nirgends", &[CloudServiceKunde]), "does not exist");
 }
 
 #[test]
 fn role_in_use_cannot_be_removed() {
-    let mut country = country();
-    let (ada, coordinator) = (country.ada(), country.f.coordinator(0));
+    let mut scenario = scenario();
+    let (ada, coordinator) = (scenario.ada(), scenario.federation.coordinator(0));
     let mode = verbund_model::resource::Mode::Parallel { copies: 1 };
-    country.f.act(&ada, apply("w", spec(mode, verbund_model::resource::FailoverAuthority::Automatic, None)));
+    scenario.federation.act(&ada, apply("w", spec(mode, verbund_model::resource::FailoverAuthority::Automatic, None)));
     for role in [UserRole::Softwarebetreiber, UserRole::Plattformbetreiber, UserRole::CloudServiceKunde] {
-        country.f.act(&ada, Command::UnbindRole { organisation: name("kost"), user: name("ada"), role });
+        scenario.federation.act(&ada, Command::UnbindRole { organisation: name("kost"), user: name("ada"), role });
     }
     let without = |gone: &[OrgRole]| {
         let left: Vec<OrgRole> = ALL_ROLES.into_iter().filter(|role| !gone.contains(role)).collect();
         roles("kost", &left)
     };
-    refused(&mut country, &coordinator, without(&[Softwarebetreiber]), "has workloads");
-    refused(&mut country, &coordinator, without(&[Plattformbetreiber]), "has a site");
-    country.f.act(&coordinator, without(&[OrgRole::PortalNutzende]));
+    refused(&mut scenario, &coordinator, without(&[Softwarebetreiber]), "has workloads");
+    refused(&mut scenario, &coordinator, without(&[Plattformbetreiber]), "has a site");
+    scenario.federation.act(&coordinator, without(&[OrgRole::PortalNutzende]));
 }
 
 #[test]
 fn sub_organisation_gets_only_roles_of_its_parent() {
-    let mut country = country();
-    let (chef, coordinator) = (small(&mut country), country.f.coordinator(0));
-    let below = country.f.ring.p256();
+    let mut scenario = scenario();
+    let (chef, coordinator) = (small(&mut scenario), scenario.federation.coordinator(0));
+    let below = scenario.federation.ring.p256();
     let create = Command::CreateSubOrganisation {
         parent: name("amt"),
         name: name("eigenbetrieb"),
@@ -127,12 +127,12 @@ fn sub_organisation_gets_only_roles_of_its_parent() {
         administrator: name("unten"),
         administrator_key: below.key.clone(),
     };
-    country.f.act(&chef, create);
-    refused(&mut country, &chef, roles("eigenbetrieb", &[Softwarebetreiber]), "only roles that it has itself");
+    scenario.federation.act(&chef, create);
+    refused(&mut scenario, &chef, roles("eigenbetrieb", &[Softwarebetreiber]), "only roles that it has itself");
     let both = roles("eigenbetrieb", &[CloudServiceKunde, Koordinierungsstelle]);
     for other in [below, coordinator.clone()] {
-        refused(&mut country, &other, both.clone(), "in organisation amt");
+        refused(&mut scenario, &other, both.clone(), "in organisation amt");
     }
-    country.f.act(&chef, both);
-    refused(&mut country, &coordinator, roles("amt", &[CloudServiceKunde]), "organisation eigenbetrieb below it");
+    scenario.federation.act(&chef, both);
+    refused(&mut scenario, &coordinator, roles("amt", &[CloudServiceKunde]), "organisation eigenbetrieb below it");
 }

@@ -9,8 +9,8 @@ use verbund_model::resource::{
 };
 use verbund_model::{Accepted, Command, NodeId, Outcome, Refusal};
 
-use crate::country::{
-    Country, apply, cluster_spec, ended, observation, requirements, restored, spec, unreachable, workload,
+use crate::scenario::{
+    Scenario, apply, cluster_spec, ended, observation, requirements, restored, spec, unreachable, workload,
 };
 use crate::support::build::{document, entry, name, signed};
 
@@ -27,19 +27,19 @@ fn far() -> Option<Standby> {
 }
 
 /// Places an exclusive workload `w` with a standby. Returns the clusters of the active copy and of the standby.
-fn with_exclusive(fence: FenceLevel, failover: FailoverAuthority) -> (Country, String, String) {
-    let mut country = Country::new();
-    let ada = country.ada();
-    country.f.act(&ada, apply("w", spec(exclusive(fence), failover, far())));
-    let copies = country.placement("w").copies;
+fn with_exclusive(fence: FenceLevel, failover: FailoverAuthority) -> (Scenario, String, String) {
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
+    scenario.federation.act(&ada, apply("w", spec(exclusive(fence), failover, far())));
+    let copies = scenario.placement("w").copies;
     let of = |role| copies.iter().find(|copy| copy.role == role).unwrap().cluster.to_string();
-    (country, of(Active), of(Reserved))
+    (scenario, of(Active), of(Reserved))
 }
 
 /// Returns every workload that has due work.
-fn due(country: &Country) -> Vec<verbund_model::WorkloadName> {
-    let names = country.f.state.workloads().map(|held| held.value.name.clone());
-    names.filter(|name| country.f.state.is_due(name, country.f.clock)).collect()
+fn due(scenario: &Scenario) -> Vec<verbund_model::WorkloadName> {
+    let names = scenario.federation.state.workloads().map(|held| held.value.name.clone());
+    names.filter(|name| scenario.federation.state.is_due(name, scenario.federation.clock)).collect()
 }
 
 fn site_of(cluster: &str) -> String {
@@ -53,389 +53,392 @@ fn conflict(refusal: &Refusal, part: &str) {
 
 #[test]
 fn an_exclusive_workload_moves_when_its_lease_has_ended() {
-    let (mut country, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    country.find(&ended(&old, 1));
-    let placement = country.placement("w");
-    let active = &country.active("w")[0];
+    let (mut scenario, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    scenario.find(&ended(&old, 1));
+    let placement = scenario.placement("w");
+    let active = &scenario.active("w")[0];
     assert_eq!((active.cluster.to_string(), active.epoch, active.generation), (standby.clone(), 2, 1));
     assert_eq!(placement.home, Some(name(&old)));
-    let index = country.f.index;
+    let index = scenario.federation.index;
     assert_eq!(placement.cause, Cause::Verdict { index });
-    assert!(!country.f.state.lease(&name(&old)).unwrap().value.open);
+    assert!(!scenario.federation.state.lease(&name(&old)).unwrap().value.open);
     // Every move has a change. This one is an emergency change, because none was approved before.
-    let change = &country.f.state.change(&placement.change).unwrap().value;
+    let change = &scenario.federation.state.change(&placement.change).unwrap().value;
     assert_eq!((change.kind, change.closed), (ChangeKind::Emergency, false));
     // The workload's operator gets an incident.
-    let incidents: Vec<_> = country.f.state.incidents().map(|held| held.value.clone()).collect();
+    let incidents: Vec<_> = scenario.federation.state.incidents().map(|held| held.value.clone()).collect();
     assert_eq!((incidents.len(), incidents[0].cluster.to_string(), incidents[0].resolved), (1, old.clone(), false));
     // The old copy stays in the placement until its agent is back and has stopped it.
-    assert!(country.copies("w").contains(&(old.clone(), Stopping, 1)));
-    assert!(matches!(country.receipt("w", &old, 1), Outcome::Accepted(_)));
-    assert!(!country.copies("w").iter().any(|(cluster, role, _)| *cluster == old && *role == Stopping));
+    assert!(scenario.copies("w").contains(&(old.clone(), Stopping, 1)));
+    assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(_)));
+    assert!(!scenario.copies("w").iter().any(|(cluster, role, _)| *cluster == old && *role == Stopping));
     // A repeated receipt changes nothing.
-    assert!(matches!(country.receipt("w", &old, 1), Outcome::Accepted(Accepted::Unchanged { .. })));
+    assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(Accepted::Unchanged { .. })));
 }
 
 #[test]
 fn open_standard_change_covers_a_failover() {
-    let (mut country, old, _) = with_exclusive(FenceLevel::Data, AUTOMATIC);
-    let ada = country.ada();
+    let (mut scenario, old, _) = with_exclusive(FenceLevel::Data, AUTOMATIC);
+    let ada = scenario.ada();
     let open = Command::OpenChange { name: name("jederzeit"), workload: workload("w"), description: "Schwenk".into() };
-    country.f.act(&ada, open);
-    country.find(&ended(&old, 1));
-    assert_eq!(country.placement("w").change, name("jederzeit"));
-    assert_eq!(country.f.state.changes().filter(|held| held.value.kind == ChangeKind::Emergency).count(), 0);
+    scenario.federation.act(&ada, open);
+    scenario.find(&ended(&old, 1));
+    assert_eq!(scenario.placement("w").change, name("jederzeit"));
+    assert_eq!(scenario.federation.state.changes().filter(|held| held.value.kind == ChangeKind::Emergency).count(), 0);
     let close = Command::CloseChange { name: name("jederzeit"), review: String::new() };
-    assert!(matches!(country.f.act(&ada, close.clone()), Accepted::Changed { .. }));
-    assert!(matches!(country.f.act(&ada, close), Accepted::Unchanged { .. }));
+    assert!(matches!(scenario.federation.act(&ada, close.clone()), Accepted::Changed { .. }));
+    assert!(matches!(scenario.federation.act(&ada, close), Accepted::Unchanged { .. }));
 }
 
 #[test]
 fn failover_at_fence_level_agent_waits_for_a_confirmation() {
-    let (mut country, old, standby) = with_exclusive(FenceLevel::Agent, AUTOMATIC);
-    country.find(&ended(&old, 1));
-    assert_eq!(country.placement("w").waiting, Some(Waiting::Fence { cluster: name(&old) }));
-    assert!(country.active("w").is_empty());
+    let (mut scenario, old, standby) = with_exclusive(FenceLevel::Agent, AUTOMATIC);
+    scenario.find(&ended(&old, 1));
+    assert_eq!(scenario.placement("w").waiting, Some(Waiting::Fence { cluster: name(&old) }));
+    assert!(scenario.active("w").is_empty());
     // Neither replanning nor a receipt for another epoch resolves this.
-    let node = country.node(1);
-    conflict(&country.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
-    assert!(matches!(country.receipt("w", &old, 2), Outcome::Refused(Refusal::Conflict { .. })));
+    let node = scenario.node(1);
+    conflict(&scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
+    assert!(matches!(scenario.receipt("w", &old, 2), Outcome::Refused(Refusal::Conflict { .. })));
     // A person can confirm the fencing, but only if they operate the old cluster.
     let fence = Command::ConfirmFence { workload: workload("w"), cluster: name(&old), epoch: 1 };
-    let owner = country.chefs.iter().position(|_| true).unwrap();
+    let owner = scenario.chefs.iter().position(|_| true).unwrap();
     let places = ["nord", "site-b", "site-c"];
     let at = places.iter().position(|site| *site == site_of(&old)).unwrap();
-    let other = country.chefs[(at + 1 + owner) % 3].clone();
-    assert!(matches!(country.refused_everywhere(&other, fence.clone()), Refusal::NotAuthorised { .. }));
-    let chef = country.chefs[at].clone();
-    country.f.act(&chef, fence);
-    assert_eq!(country.active("w")[0].cluster, name(&standby));
-    assert_eq!(country.active("w")[0].epoch, 2);
-    assert_eq!(country.placement("w").cause, Cause::Released);
+    let other = scenario.chefs[(at + 1 + owner) % 3].clone();
+    assert!(matches!(scenario.refused_everywhere(&other, fence.clone()), Refusal::NotAuthorised { .. }));
+    let chef = scenario.chefs[at].clone();
+    scenario.federation.act(&chef, fence);
+    assert_eq!(scenario.active("w")[0].cluster, name(&standby));
+    assert_eq!(scenario.active("w")[0].epoch, 2);
+    assert_eq!(scenario.placement("w").cause, Cause::Released);
 }
 
 #[test]
 fn failover_with_ask_waits_for_a_person() {
-    let (mut country, old, _) = with_exclusive(FenceLevel::Guard, FailoverAuthority::Ask);
-    let before = country.placement("w").change;
-    country.find(&ended(&old, 1));
-    assert_eq!(country.placement("w").waiting, Some(Waiting::Person));
-    assert_eq!(country.placement("w").change, before, "a waiting failover must not open a new change");
-    let node = country.node(1);
-    conflict(&country.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
-    let ada = country.ada();
+    let (mut scenario, old, _) = with_exclusive(FenceLevel::Guard, FailoverAuthority::Ask);
+    let before = scenario.placement("w").change;
+    scenario.find(&ended(&old, 1));
+    assert_eq!(scenario.placement("w").waiting, Some(Waiting::Person));
+    assert_eq!(scenario.placement("w").change, before, "a waiting failover must not open a new change");
+    let node = scenario.node(1);
+    conflict(&scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
+    let ada = scenario.ada();
     let failover = Command::Failover { workload: workload("w"), to: None, accept_loss: false };
-    country.f.act(&ada, failover);
-    assert_eq!(country.active("w")[0].epoch, 2);
+    scenario.federation.act(&ada, failover);
+    assert_eq!(scenario.active("w")[0].epoch, 2);
 }
 
 #[test]
 fn failover_of_a_running_copy_needs_accepted_loss() {
-    let (mut country, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    let ada = country.ada();
+    let (mut scenario, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    let ada = scenario.ada();
     let failover = |accept_loss| Command::Failover { workload: workload("w"), to: None, accept_loss };
-    conflict(&country.f.refused(&ada, failover(false)), "accept the loss, or relocate");
-    country.f.act(&ada, failover(true));
+    conflict(&scenario.federation.refused(&ada, failover(false)), "accept the loss, or relocate");
+    scenario.federation.act(&ada, failover(true));
     // Even then, the new copy starts only when the old one has provably stopped.
-    assert_eq!(country.placement("w").waiting, Some(Waiting::Fence { cluster: name(&old) }));
-    assert!(matches!(country.receipt("w", &old, 1), Outcome::Accepted(_)));
-    assert_eq!(country.active("w")[0].cluster, name(&standby));
+    assert_eq!(scenario.placement("w").waiting, Some(Waiting::Fence { cluster: name(&old) }));
+    assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(_)));
+    assert_eq!(scenario.active("w")[0].cluster, name(&standby));
 }
 
 #[test]
 fn relocation_drill_and_failback_wait_for_receipts() {
-    let (mut country, old, standby) = with_exclusive(FenceLevel::Agent, FailoverAuthority::Manual);
-    let ada = country.ada();
+    let (mut scenario, old, standby) = with_exclusive(FenceLevel::Agent, FailoverAuthority::Manual);
+    let ada = scenario.ada();
     assert!(matches!(
-        country.f.refused(&ada, Command::Failback { workload: workload("w"), emergency: None }),
+        scenario.federation.refused(&ada, Command::Failback { workload: workload("w"), emergency: None }),
         Refusal::Conflict { .. }
     ));
-    country.f.act(&ada, Command::StartDrill { workload: workload("w"), emergency: None });
-    assert!(country.active("w").is_empty());
-    assert!(matches!(country.receipt("w", &old, 1), Outcome::Accepted(_)));
-    assert_eq!((country.active("w")[0].cluster.to_string(), country.active("w")[0].epoch), (standby.clone(), 2));
-    country.f.act(&ada, Command::Failback { workload: workload("w"), emergency: None });
-    assert!(matches!(country.receipt("w", &standby, 2), Outcome::Accepted(_)));
-    assert_eq!((country.active("w")[0].cluster.to_string(), country.active("w")[0].epoch), (old.clone(), 3));
+    scenario.federation.act(&ada, Command::StartDrill { workload: workload("w"), emergency: None });
+    assert!(scenario.active("w").is_empty());
+    assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(_)));
+    assert_eq!((scenario.active("w")[0].cluster.to_string(), scenario.active("w")[0].epoch), (standby.clone(), 2));
+    scenario.federation.act(&ada, Command::Failback { workload: workload("w"), emergency: None });
+    assert!(matches!(scenario.receipt("w", &standby, 2), Outcome::Accepted(_)));
+    assert_eq!((scenario.active("w")[0].cluster.to_string(), scenario.active("w")[0].epoch), (old.clone(), 3));
     let relocate = Command::Relocate { workload: workload("w"), to: name(&standby), emergency: None };
-    country.f.act(&ada, relocate);
-    assert!(matches!(country.receipt("w", &old, 3), Outcome::Accepted(_)));
-    assert_eq!(country.active("w")[0].epoch, 4);
-    let change = country.placement("w").change;
-    assert_eq!(country.f.state.change(&change).unwrap().value.kind, ChangeKind::Normal);
+    scenario.federation.act(&ada, relocate);
+    assert!(matches!(scenario.receipt("w", &old, 3), Outcome::Accepted(_)));
+    assert_eq!(scenario.active("w")[0].epoch, 4);
+    let change = scenario.placement("w").change;
+    assert_eq!(scenario.federation.state.change(&change).unwrap().value.kind, ChangeKind::Normal);
 }
 
 #[test]
 fn parallel_workload_leaves_a_lost_site() {
-    let mut country = Country::new();
-    let ada = country.ada();
-    country.f.act(&ada, apply("p", spec(Mode::Parallel { copies: 2 }, AUTOMATIC, None)));
-    let active = country.active("p");
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
+    scenario.federation.act(&ada, apply("p", spec(Mode::Parallel { copies: 2 }, AUTOMATIC, None)));
+    let active = scenario.active("p");
     assert_eq!(active.len(), 2);
     let lost = site_of(active[0].cluster.as_str());
-    country.find(&unreachable(&lost, 0));
-    assert!(country.f.state.is_lost(&name(&lost)));
-    let now: Vec<_> = country.active("p").into_iter().map(|copy| copy.cluster).collect();
+    scenario.find(&unreachable(&lost, 0));
+    assert!(scenario.federation.state.is_lost(&name(&lost)));
+    let now: Vec<_> = scenario.active("p").into_iter().map(|copy| copy.cluster).collect();
     assert!(now.len() == 2 && !now.contains(&active[0].cluster));
-    assert_eq!(country.f.state.incidents().filter(|held| !held.value.resolved).count(), 1);
+    assert_eq!(scenario.federation.state.incidents().filter(|held| !held.value.resolved).count(), 1);
     // A site cannot be lost twice. Its return must name the number of the loss.
-    let node = country.node(1);
-    conflict(&country.refused_everywhere(&node, country.verdict(&unreachable(&lost, 0), &[0, 1])), "is lost");
+    let node = scenario.node(1);
+    conflict(&scenario.refused_everywhere(&node, scenario.verdict(&unreachable(&lost, 0), &[0, 1])), "is lost");
     let returned = |presence| VoterFinding::Returned { site: name(&lost), presence };
-    conflict(&country.refused_everywhere(&node, country.verdict(&returned(0), &[0, 1])), "number");
-    country.find(&returned(1));
-    assert_eq!(country.f.state.presence(&name(&lost)).unwrap().value.number, 2);
-    assert_eq!(country.f.state.incidents().filter(|held| !held.value.resolved).count(), 0);
+    conflict(&scenario.refused_everywhere(&node, scenario.verdict(&returned(0), &[0, 1])), "number");
+    scenario.find(&returned(1));
+    assert_eq!(scenario.federation.state.presence(&name(&lost)).unwrap().value.number, 2);
+    assert_eq!(scenario.federation.state.incidents().filter(|held| !held.value.resolved).count(), 0);
 }
 
 /// A leader, or the node that submits a verdict, could fake these.
 #[test]
 fn a_verdict_without_a_majority_is_refused() {
-    let (mut country, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    let (node, finding) = (country.node(0), ended(&old, 1));
+    let (mut scenario, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    let (node, finding) = (scenario.node(0), ended(&old, 1));
     let with = |statements| Command::SubmitVerdict { finding: finding.clone(), statements };
     // Statements of one of three voters, of one voter twice, and of no voter.
     for voters in [&[0][..], &[0, 0], &[]] {
-        let command = country.verdict(&finding, voters);
-        conflict(&country.refused_everywhere(&node, command), "make no verdict");
+        let command = scenario.verdict(&finding, voters);
+        conflict(&scenario.refused_everywhere(&node, command), "make no verdict");
     }
     // A signature of another key, one over another finding, and a changed one.
-    let membership = country.membership();
-    let good = country.signed(&finding, 0, membership);
-    let mut stolen = country.signed(&finding, 1, membership);
-    stolen.node = country.nodes[2].0;
-    let other = country.signed(&ended(&old, 2), 1, membership);
-    let mut changed = country.signed(&finding, 1, membership);
+    let membership = scenario.membership();
+    let good = scenario.signed(&finding, 0, membership);
+    let mut stolen = scenario.signed(&finding, 1, membership);
+    stolen.node = scenario.nodes[2].0;
+    let other = scenario.signed(&ended(&old, 2), 1, membership);
+    let mut changed = scenario.signed(&finding, 1, membership);
     changed.signature.0[5] ^= 1;
     for bad in [stolen, other, changed] {
         let command = with(vec![good.clone(), bad]);
-        assert!(matches!(country.refused_everywhere(&node, command), Refusal::BadSignature { .. }));
+        assert!(matches!(scenario.refused_everywhere(&node, command), Refusal::BadSignature { .. }));
     }
     // The same voters, but under a membership that is no longer in force (rule 7).
-    let ids: Vec<NodeId> = country.nodes.iter().map(|(id, _)| *id).collect();
-    let before: Vec<_> = [0, 1].iter().map(|voter| country.signed(&finding, *voter, membership)).collect();
-    country.f.members(&[&ids, &ids[..1]], &[]);
-    country.f.members(&[&ids[..1], &ids], &[]);
-    country.f.members(&[&ids], &[]);
+    let ids: Vec<NodeId> = scenario.nodes.iter().map(|(id, _)| *id).collect();
+    let before: Vec<_> = [0, 1].iter().map(|voter| scenario.signed(&finding, *voter, membership)).collect();
+    scenario.federation.members(&[&ids, &ids[..1]], &[]);
+    scenario.federation.members(&[&ids[..1], &ids], &[]);
+    scenario.federation.members(&[&ids], &[]);
     let command = with(before);
-    conflict(&country.refused_everywhere(&node, command), "under the membership");
-    let made_up = MembershipId { index: country.membership().index + 1, ..country.membership() };
-    let future = [0, 1].iter().map(|voter| country.signed(&finding, *voter, made_up)).collect();
+    conflict(&scenario.refused_everywhere(&node, command), "under the membership");
+    let made_up = MembershipId { index: scenario.membership().index + 1, ..scenario.membership() };
+    let future = [0, 1].iter().map(|voter| scenario.signed(&finding, *voter, made_up)).collect();
     let command = with(future);
-    conflict(&country.refused_everywhere(&node, command), "under the membership");
+    conflict(&scenario.refused_everywhere(&node, command), "under the membership");
     // In a joint membership a majority of each set is needed (rule 7).
-    country.f.members(&[&ids, &ids[2..]], &[]);
-    let command = country.verdict(&finding, &[0, 1]);
-    conflict(&country.refused_everywhere(&node, command), "make no verdict");
+    scenario.federation.members(&[&ids, &ids[2..]], &[]);
+    let command = scenario.verdict(&finding, &[0, 1]);
+    conflict(&scenario.refused_everywhere(&node, command), "make no verdict");
     // Only nodes submit verdicts.
-    let (ada, command) = (country.ada(), country.verdict(&finding, &[0, 2]));
-    assert!(matches!(country.refused_everywhere(&ada, command.clone()), Refusal::NotAuthorised { .. }));
-    country.f.act(&node, command);
+    let (ada, command) = (scenario.ada(), scenario.verdict(&finding, &[0, 2]));
+    assert!(matches!(scenario.refused_everywhere(&ada, command.clone()), Refusal::NotAuthorised { .. }));
+    scenario.federation.act(&node, command);
 }
 
 /// Exactly those entries that no honest node submits raise an alarm.
 #[test]
 fn only_fabricated_entries_raise_an_alarm() {
-    let (mut country, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    let (node, finding, in_force) = (country.node(0), ended(&old, 1), country.membership());
-    let raises = |country: &mut Country, command: Command, wanted: bool| {
-        let (refusal, alarm) = country.refused_with(&node, command.clone());
-        let author = country.nodes[0].0;
-        let at = country.f.state.applied();
+    let (mut scenario, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    let (node, finding, in_force) = (scenario.node(0), ended(&old, 1), scenario.membership());
+    let raises = |scenario: &mut Scenario, command: Command, wanted: bool| {
+        let (refusal, alarm) = scenario.refused_with(&node, command.clone());
+        let author = scenario.nodes[0].0;
+        let at = scenario.federation.state.applied();
         let expected = wanted.then(|| Alarm::FalseCause { at, author, reason: refusal.clone() });
         assert_eq!(alarm, expected, "{command:?}: {refusal}");
     };
-    let under = |country: &Country, membership: MembershipId| Command::SubmitVerdict {
+    let under = |scenario: &Scenario, membership: MembershipId| Command::SubmitVerdict {
         finding: finding.clone(),
-        statements: [0, 1].iter().map(|voter| country.signed(&finding, *voter, membership)).collect(),
+        statements: [0, 1].iter().map(|voter| scenario.signed(&finding, *voter, membership)).collect(),
     };
     // No honest node submits these commands.
-    let command = country.verdict(&finding, &[0]);
-    raises(&mut country, command, true);
-    let mut forged = country.signed(&finding, 1, in_force);
+    let command = scenario.verdict(&finding, &[0]);
+    raises(&mut scenario, command, true);
+    let mut forged = scenario.signed(&finding, 1, in_force);
     forged.signature.0[7] ^= 1;
-    let statements = vec![country.signed(&finding, 0, in_force), forged];
-    raises(&mut country, Command::SubmitVerdict { finding: finding.clone(), statements }, true);
-    let command = under(&country, MembershipId { index: in_force.index + 1, ..in_force });
-    raises(&mut country, command, true);
-    raises(&mut country, Command::PlanNext { verdict: 7 }, true);
-    raises(&mut country, Command::Failback { workload: workload("w"), emergency: None }, true);
+    let statements = vec![scenario.signed(&finding, 0, in_force), forged];
+    raises(&mut scenario, Command::SubmitVerdict { finding: finding.clone(), statements }, true);
+    let command = under(&scenario, MembershipId { index: in_force.index + 1, ..in_force });
+    raises(&mut scenario, command, true);
+    raises(&mut scenario, Command::PlanNext { verdict: 7 }, true);
+    raises(&mut scenario, Command::Failback { workload: workload("w"), emergency: None }, true);
     // An honest node may be overtaken by a change of members, another verdict or another plan.
-    let command = under(&country, MembershipId { index: in_force.index - 1, ..in_force });
-    raises(&mut country, command, false);
-    raises(&mut country, Command::Replan { workload: workload("w") }, false);
-    country.find(&finding);
-    let command = country.verdict(&finding, &[0, 1]);
-    raises(&mut country, command, false);
-    let done = country.f.state.verdicts().next_back().unwrap().value.index;
-    raises(&mut country, Command::PlanNext { verdict: done }, false);
+    let command = under(&scenario, MembershipId { index: in_force.index - 1, ..in_force });
+    raises(&mut scenario, command, false);
+    raises(&mut scenario, Command::Replan { workload: workload("w") }, false);
+    scenario.find(&finding);
+    let command = scenario.verdict(&finding, &[0, 1]);
+    raises(&mut scenario, command, false);
+    let done = scenario.federation.state.verdicts().next_back().unwrap().value.index;
+    raises(&mut scenario, Command::PlanNext { verdict: done }, false);
     // People make mistakes, so their refused commands raise no alarm.
-    let ada = country.ada();
-    let command = country.verdict(&unreachable("nord", 0), &[0, 1]);
-    assert_eq!(country.refused_with(&ada, command).1, None);
+    let ada = scenario.ada();
+    let command = scenario.verdict(&unreachable("nord", 0), &[0, 1]);
+    assert_eq!(scenario.refused_with(&ada, command).1, None);
 }
 
 #[test]
 fn a_verdict_of_another_generation_or_presence_is_refused() {
-    let (mut country, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    let node = country.node(0);
+    let (mut scenario, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    let node = scenario.node(0);
     for generation in [0, 2] {
-        let command = country.verdict(&ended(&old, generation), &[0, 1]);
-        conflict(&country.refused_everywhere(&node, command), "not to be ended");
+        let command = scenario.verdict(&ended(&old, generation), &[0, 1]);
+        conflict(&scenario.refused_everywhere(&node, command), "not to be ended");
     }
-    country.find(&ended(&old, 1));
-    let command = country.verdict(&ended(&old, 1), &[0, 1]);
-    conflict(&country.refused_everywhere(&node, command), "is closed");
-    let command = country.verdict(&unreachable("nord", 1), &[0, 1]);
-    conflict(&country.refused_everywhere(&node, command), "number");
-    let command = country.verdict(&ended("nirgends", 1), &[0, 1]);
-    assert!(matches!(country.refused_everywhere(&node, command), Refusal::NotFound { .. }));
+    scenario.find(&ended(&old, 1));
+    let command = scenario.verdict(&ended(&old, 1), &[0, 1]);
+    conflict(&scenario.refused_everywhere(&node, command), "is closed");
+    let command = scenario.verdict(&unreachable("nord", 1), &[0, 1]);
+    conflict(&scenario.refused_everywhere(&node, command), "number");
+    let command = scenario.verdict(&ended("nirgends", 1), &[0, 1]);
+    assert!(matches!(scenario.refused_everywhere(&node, command), Refusal::NotFound { .. }));
 }
 
 #[test]
 fn tolerating_one_liar_changes_nothing_for_three_voters() {
-    let mut country = Country::new();
+    let mut scenario = Scenario::new();
     let timings = Timings { one_liar: true, ..Timings::default() };
     let propose = Command::Propose { action: verbund_model::resource::Action::SetTimings { timings } };
-    let coordinator = country.f.coordinator(0);
-    let Accepted::Waiting { subject, .. } = country.f.act(&coordinator, propose) else {
+    let coordinator = scenario.federation.coordinator(0);
+    let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose) else {
         panic!("the proposal is not waiting")
     };
-    country.f.act(&country.f.coordinator(1), Command::Approve { subject });
-    assert!(country.f.state.timings().value.timings.one_liar);
+    scenario.federation.act(&scenario.federation.coordinator(1), Command::Approve { subject });
+    assert!(scenario.federation.state.timings().value.timings.one_liar);
     // With three voters, the stricter setting changes nothing.
-    country.find(&ended("c-nord", 1));
+    scenario.find(&ended("c-nord", 1));
 }
 
 #[test]
 fn early_activation_and_placement_without_cause_are_refused() {
-    let (mut country, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    let node = country.node(0);
+    let (mut scenario, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    let node = scenario.node(0);
     // Nothing is due here: the verdict does not exist, and the workload runs well.
     let next = Command::PlanNext { verdict: 7 };
-    assert!(matches!(country.refused_everywhere(&node, next), Refusal::NotFound { .. }));
-    conflict(&country.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
+    assert!(matches!(scenario.refused_everywhere(&node, next), Refusal::NotFound { .. }));
+    conflict(&scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
     // Receipts are refused for a copy that is not being stopped, from another agent, and from a node.
     let receipt = |cluster: &str, epoch| Command::Receipt { cluster: name(cluster), workload: workload("w"), epoch };
-    let agent = country.agent(&old);
-    conflict(&country.refused_everywhere(&agent, receipt(&old, 1)), "is not being stopped");
-    let other = country.agent(&standby);
-    assert!(matches!(country.refused_everywhere(&other, receipt(&old, 1)), Refusal::NotAuthorised { .. }));
-    assert!(matches!(country.refused_everywhere(&node, receipt(&old, 1)), Refusal::NotAuthorised { .. }));
+    let agent = scenario.agent(&old);
+    conflict(&scenario.refused_everywhere(&agent, receipt(&old, 1)), "is not being stopped");
+    let other = scenario.agent(&standby);
+    assert!(matches!(scenario.refused_everywhere(&other, receipt(&old, 1)), Refusal::NotAuthorised { .. }));
+    assert!(matches!(scenario.refused_everywhere(&node, receipt(&old, 1)), Refusal::NotAuthorised { .. }));
     // Nodes cannot request moves that only people may request.
     let failover = Command::Failover { workload: workload("w"), to: None, accept_loss: true };
-    assert!(matches!(country.refused_everywhere(&node, failover), Refusal::NotAuthorised { .. }));
+    assert!(matches!(scenario.refused_everywhere(&node, failover), Refusal::NotAuthorised { .. }));
     // The loss of a site does not end its leases, so the exclusive workload stays.
-    country.find(&unreachable(&site_of(&old), 0));
-    assert_eq!(country.active("w")[0].cluster, name(&old));
-    conflict(&country.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
-    let done = country.f.state.verdicts().next_back().unwrap().value.index;
-    conflict(&country.refused_everywhere(&node, Command::PlanNext { verdict: done }), "nothing is due");
+    scenario.find(&unreachable(&site_of(&old), 0));
+    assert_eq!(scenario.active("w")[0].cluster, name(&old));
+    conflict(&scenario.refused_everywhere(&node, Command::Replan { workload: workload("w") }), "nothing is due");
+    let done = scenario.federation.state.verdicts().next_back().unwrap().value.index;
+    conflict(&scenario.refused_everywhere(&node, Command::PlanNext { verdict: done }), "nothing is due");
 }
 
 #[test]
 fn lease_generations_open_in_order() {
-    let (mut country, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    let node = country.node(0);
+    let (mut scenario, old, standby) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    let node = scenario.node(0);
     let open = |cluster: &str, generation, refusal| Command::OpenLease { cluster: name(cluster), generation, refusal };
-    conflict(&country.refused_everywhere(&node, open(&old, 3, None)), "cannot be opened");
-    conflict(&country.refused_everywhere(&node, open(&old, 1, None)), "cannot be opened");
-    conflict(&country.refused_everywhere(&node, open(&old, 2, None)), "is open");
+    conflict(&scenario.refused_everywhere(&node, open(&old, 3, None)), "cannot be opened");
+    conflict(&scenario.refused_everywhere(&node, open(&old, 1, None)), "cannot be opened");
+    conflict(&scenario.refused_everywhere(&node, open(&old, 2, None)), "is open");
     // If a voter refuses the open lease, the next lease replaces it directly. The copies continue under the new
     // generation.
-    let refusal = country.signed(&ended(&old, 1), 1, country.membership());
+    let refusal = scenario.signed(&ended(&old, 1), 1, scenario.membership());
     let mut false_one = refusal.clone();
-    false_one.node = country.nodes[2].0;
-    let bad = country.refused_everywhere(&node, open(&old, 2, Some(false_one)));
+    false_one.node = scenario.nodes[2].0;
+    let bad = scenario.refused_everywhere(&node, open(&old, 2, Some(false_one)));
     assert!(matches!(bad, Refusal::BadSignature { .. }));
-    country.f.act(&node, open(&old, 2, Some(refusal.clone())));
-    let active = &country.active("w")[0];
+    scenario.federation.act(&node, open(&old, 2, Some(refusal.clone())));
+    let active = &scenario.active("w")[0];
     assert_eq!((active.cluster.to_string(), active.epoch, active.generation), (old.clone(), 1, 2));
-    let command = country.verdict(&ended(&old, 1), &[0, 1]);
-    conflict(&country.refused_everywhere(&node, command), "not to be ended");
-    country.find(&ended(&old, 2));
-    assert_eq!(country.active("w")[0].cluster, name(&standby));
+    let command = scenario.verdict(&ended(&old, 1), &[0, 1]);
+    conflict(&scenario.refused_everywhere(&node, command), "not to be ended");
+    scenario.find(&ended(&old, 2));
+    assert_eq!(scenario.active("w")[0].cluster, name(&standby));
     // A closed generation never opens again. There is no open generation that a voter could refuse.
-    conflict(&country.refused_everywhere(&node, open(&old, 2, None)), "cannot be opened");
-    let none = country.refused_everywhere(&node, open(&old, 3, Some(refusal)));
+    conflict(&scenario.refused_everywhere(&node, open(&old, 2, None)), "cannot be opened");
+    let none = scenario.refused_everywhere(&node, open(&old, 3, Some(refusal)));
     assert!(matches!(none, Refusal::Invalid { .. }));
     // No lease opens while the site is lost.
-    country.find(&unreachable(&site_of(&old), 0));
-    conflict(&country.refused_everywhere(&node, open(&old, 3, None)), "was found lost");
-    country.find(&VoterFinding::Returned { site: name(&site_of(&old)), presence: 1 });
-    country.f.act(&node, open(&old, 3, None));
+    scenario.find(&unreachable(&site_of(&old), 0));
+    conflict(&scenario.refused_everywhere(&node, open(&old, 3, None)), "was found lost");
+    scenario.find(&VoterFinding::Returned { site: name(&site_of(&old)), presence: 1 });
+    scenario.federation.act(&node, open(&old, 3, None));
     // A fenced copy does not become active again by itself.
-    assert_eq!(country.active("w")[0].cluster, name(&standby));
+    assert_eq!(scenario.active("w")[0].cluster, name(&standby));
 }
 
 #[test]
 fn mass_failover_goes_in_bounded_batches_by_priority() {
-    let mut country = Country::new();
-    let ada = country.ada();
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
     for number in 0..70_u16 {
         let mut wanted = spec(exclusive(FenceLevel::Guard), AUTOMATIC, None);
         wanted.priority = number;
         wanted.requirements.amounts.cpu_millis = 1;
         wanted.requirements.sites = [name("nord")].into();
-        country.f.act(&ada, apply(&format!("w-{number}"), wanted.clone()));
+        scenario.federation.act(&ada, apply(&format!("w-{number}"), wanted.clone()));
         wanted.requirements.sites = [].into();
-        country.f.act(&ada, apply(&format!("w-{number}"), wanted));
+        scenario.federation.act(&ada, apply(&format!("w-{number}"), wanted));
         assert_eq!(
-            country.active(&format!("w-{number}"))[0].cluster,
+            scenario.active(&format!("w-{number}"))[0].cluster,
             name("c-nord"),
             "a valid copy must stay in place"
         );
     }
-    country.find(&ended("c-nord", 1));
-    let verdict = country.f.index;
-    assert_eq!(country.f.state.pending_verdicts().collect::<Vec<_>>(), [verdict]);
-    let remaining = country.f.state.verdict(&verdict).unwrap().value.remaining.clone();
+    scenario.find(&ended("c-nord", 1));
+    let verdict = scenario.federation.index;
+    assert_eq!(scenario.federation.state.pending_verdicts().collect::<Vec<_>>(), [verdict]);
+    let remaining = scenario.federation.state.verdict(&verdict).unwrap().value.remaining.clone();
     let wanted: Vec<_> = (0..6).rev().map(|number| workload(&format!("w-{number}"))).collect();
     assert_eq!(remaining, wanted, "the most urgent workloads must be planned first");
-    assert_eq!(country.active("w-69")[0].epoch, 2);
-    assert_eq!(country.active("w-0")[0].epoch, 1);
+    assert_eq!(scenario.active("w-69")[0].epoch, 2);
+    assert_eq!(scenario.active("w-0")[0].epoch, 1);
     // The voters do not change until everything is planned (rule 14).
-    let node = country.node(1);
-    country.f.act(&node, Command::PlanNext { verdict });
-    assert_eq!(country.active("w-0")[0].epoch, 2);
-    assert_eq!(country.f.state.pending_verdicts().count(), 0);
-    conflict(&country.refused_everywhere(&node, Command::PlanNext { verdict }), "nothing is due");
+    let node = scenario.node(1);
+    scenario.federation.act(&node, Command::PlanNext { verdict });
+    assert_eq!(scenario.active("w-0")[0].epoch, 2);
+    assert_eq!(scenario.federation.state.pending_verdicts().count(), 0);
+    conflict(&scenario.refused_everywhere(&node, Command::PlanNext { verdict }), "nothing is due");
 }
 
 #[test]
 fn a_lost_voter_is_replaced_when_no_verdict_is_pending() {
-    let mut country = Country::new();
+    let mut scenario = Scenario::new();
     let asking = {
-        country.f.organisation("d");
-        country.f.ask("site-d", "d", "DE-SN")
+        scenario.federation.organisation("d");
+        scenario.federation.ask("site-d", "d", "DE-SN")
     };
-    let fourth = country.f.admit(&asking);
-    let ids: Vec<NodeId> = country.nodes.iter().map(|(id, _)| *id).collect();
-    let voters = |country: &Country| voter_plan(&country.f.state).voters.into_iter().collect::<Vec<_>>();
-    assert_eq!(voters(&country), ids);
-    country.find(&unreachable("site-b", 0));
-    assert_eq!(voters(&country), ids, "voters must not change before they have ended the site's lease");
-    country.find(&ended("c-site-b", 1));
-    assert_eq!(voters(&country), [ids[0], ids[2], fourth]);
-    let index = country.f.index;
-    assert_eq!(country.f.state.voter_target(index).unwrap().iter().copied().collect::<Vec<_>>(), voters(&country));
-    country.f.members(&[&ids, &voters(&country)], &[]);
-    let now = voters(&country);
-    country.f.members(&[&now], &[]);
+    let fourth = scenario.federation.admit(&asking);
+    let ids: Vec<NodeId> = scenario.nodes.iter().map(|(id, _)| *id).collect();
+    let voters = |scenario: &Scenario| voter_plan(&scenario.federation.state).voters.into_iter().collect::<Vec<_>>();
+    assert_eq!(voters(&scenario), ids);
+    scenario.find(&unreachable("site-b", 0));
+    assert_eq!(voters(&scenario), ids, "voters must not change before they have ended the site's lease");
+    scenario.find(&ended("c-site-b", 1));
+    assert_eq!(voters(&scenario), [ids[0], ids[2], fourth]);
+    let index = scenario.federation.index;
+    assert_eq!(
+        scenario.federation.state.voter_target(index).unwrap().iter().copied().collect::<Vec<_>>(),
+        voters(&scenario)
+    );
+    scenario.federation.members(&[&ids, &voters(&scenario)], &[]);
+    let now = voters(&scenario);
+    scenario.federation.members(&[&now], &[]);
     // The replacement stays when the lost voter returns.
     let signed = [0, 2].map(|v| {
-        country.signed(&VoterFinding::Returned { site: name("site-b"), presence: 1 }, v, country.membership())
+        scenario.signed(&VoterFinding::Returned { site: name("site-b"), presence: 1 }, v, scenario.membership())
     });
     let finding = VoterFinding::Returned { site: name("site-b"), presence: 1 };
-    let node = country.node(0);
-    country.f.act(&node, Command::SubmitVerdict { finding, statements: signed.to_vec() });
-    assert_eq!(voters(&country), now);
+    let node = scenario.node(0);
+    scenario.federation.act(&node, Command::SubmitVerdict { finding, statements: signed.to_vec() });
+    assert_eq!(voters(&scenario), now);
 }
 
 #[test]
 fn apply_carries_out_only_the_expected_plan() {
-    let mut country = Country::new();
-    let ada = country.ada();
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
     let wanted = verbund_model::resource::Workload {
         name: workload("w"),
         organisation: name("kost"),
@@ -443,7 +446,7 @@ fn apply_carries_out_only_the_expected_plan() {
         spec: spec(exclusive(FenceLevel::Guard), AUTOMATIC, far()),
         deleting: false,
     };
-    let dry = country.f.state.plan_dry_run(&wanted, country.f.clock).unwrap();
+    let dry = scenario.federation.state.plan_dry_run(&wanted, scenario.federation.clock).unwrap();
     let command = |expect| Command::ApplyWorkload {
         name: workload("w"),
         organisation: name("kost"),
@@ -453,21 +456,21 @@ fn apply_carries_out_only_the_expected_plan() {
         emergency: None,
     };
     let other = verbund_model::Hash([3; 32]);
-    conflict(&country.refused_everywhere(&ada, command(Some(other))), "look at the plan again");
-    country.f.act(&ada, command(Some(dry.hash)));
-    let placement = country.placement("w");
+    conflict(&scenario.refused_everywhere(&ada, command(Some(other))), "look at the plan again");
+    scenario.federation.act(&ada, command(Some(dry.hash)));
+    let placement = scenario.placement("w");
     assert_eq!(verbund_machine::plan_hash(&placement), dry.hash);
     assert_eq!(placement.copies.len(), dry.plan.placement.copies.len());
-    let why = country.f.state.why(&workload("w"), country.f.clock).unwrap();
+    let why = scenario.federation.state.why(&workload("w"), scenario.federation.clock).unwrap();
     assert_eq!(why.clusters.len(), 3);
-    assert_eq!(country.f.state.capacity(country.f.clock).len(), 3);
-    let at_active: Vec<_> = country.f.state.desired(&country.active("w")[0].cluster).collect();
+    assert_eq!(scenario.federation.state.capacity(scenario.federation.clock).len(), 3);
+    let at_active: Vec<_> = scenario.federation.state.desired(&scenario.active("w")[0].cluster).collect();
     assert_eq!((at_active.len(), at_active[0].1.role), (1, Active));
 }
 
 #[test]
 fn dry_run_without_a_place_gives_the_reasons() {
-    let country = Country::new();
+    let scenario = Scenario::new();
     let mut spec = spec(exclusive(FenceLevel::Guard), AUTOMATIC, far());
     let report = |spec: &verbund_model::resource::WorkloadSpec| {
         let wanted = verbund_model::resource::Workload {
@@ -477,7 +480,7 @@ fn dry_run_without_a_place_gives_the_reasons() {
             spec: spec.clone(),
             deleting: false,
         };
-        country.f.state.plan_dry_run(&wanted, country.f.clock).unwrap().plan.report
+        scenario.federation.state.plan_dry_run(&wanted, scenario.federation.clock).unwrap().plan.report
     };
     assert!(report(&spec).clusters.is_empty());
     spec.requirements.labels = [("disk".to_owned(), "nvme".to_owned())].into();
@@ -488,87 +491,89 @@ fn dry_run_without_a_place_gives_the_reasons() {
 /// An agent registers its start through the log, which assigns an increasing number (lease.md 2).
 #[test]
 fn agent_starts_get_increasing_numbers() {
-    let mut country = Country::new();
+    let mut scenario = Scenario::new();
     let (ada, node, agent, other) =
-        (country.ada(), country.node(0), country.agent("c-nord"), country.agent("c-site-b"));
+        (scenario.ada(), scenario.node(0), scenario.agent("c-nord"), scenario.agent("c-site-b"));
     let start = Command::RegisterStart { cluster: name("c-nord") };
-    let of = |country: &Country| country.f.state.cluster(&name("c-nord")).unwrap().value.incarnation;
-    assert_eq!(of(&country), 0, "no start may be registered yet");
+    let of = |scenario: &Scenario| scenario.federation.state.cluster(&name("c-nord")).unwrap().value.incarnation;
+    assert_eq!(of(&scenario), 0, "no start may be registered yet");
     // Only the agent can register its start. The node that it talks to, the cluster's operator and other agents cannot.
     for stranger in [&node, &ada, &other] {
-        let refusal = country.refused_everywhere(stranger, start.clone());
+        let refusal = scenario.refused_everywhere(stranger, start.clone());
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
     }
-    assert_eq!(of(&country), 0);
+    assert_eq!(of(&scenario), 0);
     let mut last = 0;
     for _ in 0..3 {
-        let Accepted::Changed { version } = country.f.act(&agent, start.clone()) else {
+        let Accepted::Changed { version } = scenario.federation.act(&agent, start.clone()) else {
             panic!("the start was not registered")
         };
         assert_eq!(
-            (version, of(&country)),
-            (country.f.index, country.f.index),
+            (version, of(&scenario)),
+            (scenario.federation.index, scenario.federation.index),
             "the answer must contain the start's number"
         );
         assert!(version > last);
         last = version;
     }
     // Only a start changes the number. A measurement, other facts about the cluster and a snapshot do not.
-    country.f.act(&agent, Command::Observe { cluster: name("c-nord"), observation: observation(false, "voll") });
+    scenario
+        .federation
+        .act(&agent, Command::Observe { cluster: name("c-nord"), observation: observation(false, "voll") });
     let spec = verbund_model::resource::ClusterSpec { price: 7, ..cluster_spec() };
     let again = |spec, agent_key| Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec, agent_key };
-    country.f.act(&ada, again(spec.clone(), agent.key.clone()));
-    assert_eq!(of(&country), last);
-    assert_eq!(restored(&country.f.state).cluster(&name("c-nord")).unwrap().value.incarnation, last);
+    scenario.federation.act(&ada, again(spec.clone(), agent.key.clone()));
+    assert_eq!(of(&scenario), last);
+    assert_eq!(restored(&scenario.federation.state).cluster(&name("c-nord")).unwrap().value.incarnation, last);
     // The same envelope again does not count as another start.
-    let statement = country.f.statement(&agent, start.clone());
-    let bytes = entry(country.f.clock, &signed(&agent, statement.to_payload()));
-    let first = country.f.apply_bytes(&bytes).outcome;
-    let registered = of(&country);
-    assert_eq!(country.f.apply_bytes(&bytes).outcome, first);
-    assert_eq!(of(&country), registered);
+    let statement = scenario.federation.statement(&agent, start.clone());
+    let bytes = entry(scenario.federation.clock, &signed(&agent, statement.to_payload()));
+    let first = scenario.federation.apply_bytes(&bytes).outcome;
+    let registered = of(&scenario);
+    assert_eq!(scenario.federation.apply_bytes(&bytes).outcome, first);
+    assert_eq!(of(&scenario), registered);
     // The cluster is removed, and registered again with another key. The old key is then refused, and the next start still
     // gets a higher number.
-    country.f.act(&ada, Command::RemoveCluster { name: name("c-nord") });
-    let key = country.f.ring.p256();
-    country.f.act(&ada, again(spec, key.key.clone()));
-    assert_eq!(of(&country), 0);
-    assert!(!matches!(country.f.try_to(&agent, start.clone()), Outcome::Accepted(_)));
-    country.f.act(&key, start);
-    assert!(of(&country) > registered);
+    scenario.federation.act(&ada, Command::RemoveCluster { name: name("c-nord") });
+    let key = scenario.federation.ring.p256();
+    scenario.federation.act(&ada, again(spec, key.key.clone()));
+    assert_eq!(of(&scenario), 0);
+    assert!(!matches!(scenario.federation.try_to(&agent, start.clone()), Outcome::Accepted(_)));
+    scenario.federation.act(&key, start);
+    assert!(of(&scenario) > registered);
 }
 
 #[test]
 fn unplaceable_workload_waits_for_a_fitting_cluster() {
-    let mut country = Country::new();
-    let ada = country.ada();
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
     let mut wanted = spec(exclusive(FenceLevel::Guard), AUTOMATIC, None);
     wanted.requirements.labels.insert("tier".to_owned(), "gold".to_owned());
-    country.f.act(&ada, apply("w", wanted));
-    assert_eq!(country.placement("w").waiting, Some(Waiting::NotPlaceable));
-    assert_eq!(due(&country), []);
+    scenario.federation.act(&ada, apply("w", wanted));
+    assert_eq!(scenario.placement("w").waiting, Some(Waiting::NotPlaceable));
+    assert_eq!(due(&scenario), []);
     let mut with_label = cluster_spec();
     with_label.labels.insert("tier".to_owned(), "gold".to_owned());
-    let agent_key = country.agent("c-nord").key.clone();
+    let agent_key = scenario.agent("c-nord").key.clone();
     let cluster = Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec: with_label, agent_key };
-    country.f.act(&ada, cluster);
-    assert_eq!(due(&country), [workload("w")]);
-    let node = country.node(1);
-    country.f.act(&node, Command::Replan { workload: workload("w") });
-    assert_eq!(country.active("w")[0].cluster, name("c-nord"));
-    assert_eq!(due(&country), []);
+    scenario.federation.act(&ada, cluster);
+    assert_eq!(due(&scenario), [workload("w")]);
+    let node = scenario.node(1);
+    scenario.federation.act(&node, Command::Replan { workload: workload("w") });
+    assert_eq!(scenario.active("w")[0].cluster, name("c-nord"));
+    assert_eq!(due(&scenario), []);
     // While a workload runs there, neither the label that it needs nor the cluster can be removed.
-    let agent_key = country.agent("c-nord").key.clone();
+    let agent_key = scenario.agent("c-nord").key.clone();
     let plain = Command::ApplyCluster { name: name("c-nord"), site: name("nord"), spec: cluster_spec(), agent_key };
-    conflict(&country.f.refused(&ada, plain), "spec.labels");
-    conflict(&country.f.refused(&ada, Command::RemoveCluster { name: name("c-nord") }), "relocate");
+    conflict(&scenario.federation.refused(&ada, plain), "spec.labels");
+    conflict(&scenario.federation.refused(&ada, Command::RemoveCluster { name: name("c-nord") }), "relocate");
 }
 
 #[test]
 fn expired_evidence_moves_the_workload() {
-    let mut country = Country::new();
-    let ada = country.ada();
-    let end = country.f.clock + 3_600_000;
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
+    let end = scenario.federation.clock + 3_600_000;
     let places = [("nord", 0, end), ("site-b", 1, end * 2)];
     for (site, chef, valid_until) in places {
         let evidence = Evidence {
@@ -579,123 +584,123 @@ fn expired_evidence_moves_the_workload() {
             document: verbund_model::Hash([1; 32]),
             valid_until,
         };
-        let chef = country.chefs[chef].clone();
-        country.f.act(&chef, Command::ApplyEvidence { evidence });
+        let chef = scenario.chefs[chef].clone();
+        scenario.federation.act(&chef, Command::ApplyEvidence { evidence });
     }
     let mut wanted = spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None);
     wanted.requirements.evidence = [EvidenceKind::C5].into();
     wanted.requirements.sites = [name("nord")].into();
-    country.f.act(&ada, apply("p", wanted.clone()));
+    scenario.federation.act(&ada, apply("p", wanted.clone()));
     wanted.requirements.sites = [].into();
-    country.f.act(&ada, apply("p", wanted));
-    assert_eq!(country.active("p")[0].cluster, name("c-nord"));
+    scenario.federation.act(&ada, apply("p", wanted));
+    assert_eq!(scenario.active("p")[0].cluster, name("c-nord"));
     let replan = Command::Replan { workload: workload("p") };
-    let node = country.node(1);
-    conflict(&country.refused_everywhere(&node, replan.clone()), "nothing is due");
-    country.f.clock = end + 1;
-    assert_eq!(due(&country), [workload("p")]);
-    assert_eq!(country.f.state.ended_between(end - 1, end), [workload("p")].into());
-    assert_eq!(country.f.state.ended_between(end, end + 1), [].into());
-    country.f.act(&node, replan);
-    assert_eq!(country.active("p")[0].cluster, name("c-site-b"));
-    assert_eq!(country.placement("p").cause, Cause::EvidenceExpired);
+    let node = scenario.node(1);
+    conflict(&scenario.refused_everywhere(&node, replan.clone()), "nothing is due");
+    scenario.federation.clock = end + 1;
+    assert_eq!(due(&scenario), [workload("p")]);
+    assert_eq!(scenario.federation.state.ended_between(end - 1, end), [workload("p")].into());
+    assert_eq!(scenario.federation.state.ended_between(end, end + 1), [].into());
+    scenario.federation.act(&node, replan);
+    assert_eq!(scenario.active("p")[0].cluster, name("c-site-b"));
+    assert_eq!(scenario.placement("p").cause, Cause::EvidenceExpired);
 }
 
 #[test]
 fn deleted_workload_is_gone_with_its_last_copy() {
-    let (mut country, old, _) = with_exclusive(FenceLevel::Agent, AUTOMATIC);
-    let ada = country.ada();
+    let (mut scenario, old, _) = with_exclusive(FenceLevel::Agent, AUTOMATIC);
+    let ada = scenario.ada();
     let veto = LicenceVeto { site: name("nord"), workload: workload("w"), reason: "Lizenz".to_owned() };
-    country.f.act(&ada, Command::SetLicenceVeto { veto });
-    country.f.act(&ada, Command::DeleteWorkload { name: workload("w") });
-    assert_eq!(country.copies("w"), [(old.clone(), Stopping, 1)]);
-    assert!(country.f.state.workload(&workload("w")).unwrap().value.deleting);
+    scenario.federation.act(&ada, Command::SetLicenceVeto { veto });
+    scenario.federation.act(&ada, Command::DeleteWorkload { name: workload("w") });
+    assert_eq!(scenario.copies("w"), [(old.clone(), Stopping, 1)]);
+    assert!(scenario.federation.state.workload(&workload("w")).unwrap().value.deleting);
     let again = apply("w", spec(exclusive(FenceLevel::Agent), AUTOMATIC, None));
-    conflict(&country.f.refused(&ada, again.clone()), "being stopped");
-    assert!(matches!(country.receipt("w", &old, 1), Outcome::Accepted(_)));
-    let state = &country.f.state;
+    conflict(&scenario.federation.refused(&ada, again.clone()), "being stopped");
+    assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(_)));
+    let state = &scenario.federation.state;
     assert!(state.workload(&workload("w")).is_none() && state.placement(&workload("w")).is_none());
     assert_eq!(state.changes().count() + state.incidents().count() + state.licence_vetoes().count(), 0);
     restored(state);
-    country.f.act(&ada, again);
-    assert_eq!(country.active("w")[0].epoch, 2, "the epoch must rise, because agents refuse earlier ones");
+    scenario.federation.act(&ada, again);
+    assert_eq!(scenario.active("w")[0].epoch, 2, "the epoch must rise, because agents refuse earlier ones");
 }
 
 /// Format 5 is the control. It must give the answer of the releases that wrote it.
 #[test]
 fn other_organisation_cannot_take_the_name_of_a_deleted_workload() {
     for format in [5, 6] {
-        let mut country = Country::new();
-        country.f.switch_on(format);
-        let (ada, other) = (country.ada(), country.chefs[2].clone());
-        country.f.bind(&other, "c", "chef", UserRole::Softwarebetreiber, &[]);
+        let mut scenario = Scenario::new();
+        scenario.federation.switch_on(format);
+        let (ada, other) = (scenario.ada(), scenario.chefs[2].clone());
+        scenario.federation.bind(&other, "c", "chef", UserRole::Softwarebetreiber, &[]);
         let spec = spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None);
-        country.f.act(&ada, apply("w", spec.clone()));
-        let copy = country.active("w").remove(0);
-        country.f.act(&ada, Command::DeleteWorkload { name: workload("w") });
-        country.receipt("w", copy.cluster.as_str(), copy.epoch);
+        scenario.federation.act(&ada, apply("w", spec.clone()));
+        let copy = scenario.active("w").remove(0);
+        scenario.federation.act(&ada, Command::DeleteWorkload { name: workload("w") });
+        scenario.receipt("w", copy.cluster.as_str(), copy.epoch);
 
         let mut foreign = apply("w", spec.clone());
         let Command::ApplyWorkload { organisation, .. } = &mut foreign else { unreachable!() };
         *organisation = name("c");
         if format == 5 {
-            country.f.act(&other, foreign);
+            scenario.federation.act(&other, foreign);
         } else {
-            conflict(&country.f.refused(&other, foreign), "may have left data");
-            country.f.act(&ada, apply("w", spec));
+            conflict(&scenario.federation.refused(&other, foreign), "may have left data");
+            scenario.federation.act(&ada, apply("w", spec));
         }
     }
 }
 
 #[test]
 fn ready_report_completes_a_relocation() {
-    let mut country = Country::new();
-    let ada = country.ada();
-    country.f.act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None)));
-    let from = country.active("p")[0].cluster.to_string();
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
+    scenario.federation.act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None)));
+    let from = scenario.active("p")[0].cluster.to_string();
     let to = if from == "c-nord" { "c-site-c" } else { "c-nord" };
     let report = |cluster: &str, epoch, phase| Command::ReportCopies {
         cluster: name(cluster),
         copies: vec![CopyReport { workload: workload("p"), epoch, phase }],
     };
-    let agent = country.agent(&from);
-    country.f.act(&agent, report(&from, 1, CopyPhase::Ready));
-    assert_eq!(country.active("p")[0].phase, CopyPhase::Ready);
-    let again = country.f.act(&agent, report(&from, 1, CopyPhase::Ready));
+    let agent = scenario.agent(&from);
+    scenario.federation.act(&agent, report(&from, 1, CopyPhase::Ready));
+    assert_eq!(scenario.active("p")[0].phase, CopyPhase::Ready);
+    let again = scenario.federation.act(&agent, report(&from, 1, CopyPhase::Ready));
     assert!(matches!(again, Accepted::Unchanged { .. }));
-    let old = country.f.act(&agent, report(&from, 7, CopyPhase::Pending));
+    let old = scenario.federation.act(&agent, report(&from, 7, CopyPhase::Pending));
     assert!(matches!(old, Accepted::Unchanged { .. }), "a report on an unknown epoch must change nothing");
-    country.f.act(&ada, Command::Relocate { workload: workload("p"), to: name(to), emergency: None });
-    assert_eq!(country.active("p").len(), 2, "the new copy must start before the old one stops");
-    let agent = country.agent(to);
-    country.f.act(&agent, report(to, 2, CopyPhase::Ready));
-    assert!(country.copies("p").contains(&(from, Stopping, 1)));
-    assert_eq!(country.active("p")[0].cluster, name(to));
+    scenario.federation.act(&ada, Command::Relocate { workload: workload("p"), to: name(to), emergency: None });
+    assert_eq!(scenario.active("p").len(), 2, "the new copy must start before the old one stops");
+    let agent = scenario.agent(to);
+    scenario.federation.act(&agent, report(to, 2, CopyPhase::Ready));
+    assert!(scenario.copies("p").contains(&(from, Stopping, 1)));
+    assert_eq!(scenario.active("p")[0].cluster, name(to));
 }
 
 #[test]
 fn impaired_cluster_opens_an_incident() {
-    let (mut country, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    let agent = country.agent(&old);
+    let (mut scenario, old, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    let agent = scenario.agent(&old);
     let observe =
         |ready, impairment: &str| Command::Observe { cluster: name(&old), observation: observation(ready, impairment) };
-    country.f.act(&agent, observe(false, "no node is ready"));
-    country.f.act(&agent, observe(false, "no node is ready at all"));
-    let incidents: Vec<_> = country.f.state.incidents().map(|held| held.value.clone()).collect();
+    scenario.federation.act(&agent, observe(false, "no node is ready"));
+    scenario.federation.act(&agent, observe(false, "no node is ready at all"));
+    let incidents: Vec<_> = scenario.federation.state.incidents().map(|held| held.value.clone()).collect();
     assert_eq!((incidents.len(), incidents[0].reason.as_str()), (1, "no node is ready"));
-    country.f.act(&agent, observe(true, ""));
-    assert!(country.f.state.incidents().all(|held| held.value.resolved));
+    scenario.federation.act(&agent, observe(true, ""));
+    assert!(scenario.federation.state.incidents().all(|held| held.value.resolved));
 }
 
 #[test]
 fn refusal_names_the_invalid_field_of_a_workload() {
-    let mut country = Country::new();
-    let ada = country.ada();
+    let mut scenario = Scenario::new();
+    let ada = scenario.ada();
     let mut field = |change: &dyn Fn(&mut verbund_model::resource::WorkloadSpec)| {
         let mut wanted = spec(exclusive(FenceLevel::Guard), AUTOMATIC, None);
         wanted.requirements = requirements();
         change(&mut wanted);
-        match country.f.refused(&ada, apply("w", wanted)) {
+        match scenario.federation.refused(&ada, apply("w", wanted)) {
             Refusal::Invalid { field, reason } => {
                 assert!(reason.to_string().contains("found"), "{reason}");
                 field
@@ -746,74 +751,76 @@ fn refusal_names_the_invalid_field_of_a_workload() {
 
 #[test]
 fn timings_must_be_safe() {
-    let mut country = Country::new();
-    let coordinator = country.f.coordinator(0);
+    let mut scenario = Scenario::new();
+    let coordinator = scenario.federation.coordinator(0);
     let propose = |timings| Command::Propose { action: verbund_model::resource::Action::SetTimings { timings } };
     let unsafe_margin = Timings { margin: 1_500, ..Timings::default() };
-    let Refusal::Invalid { field, reason } = country.f.refused(&coordinator, propose(unsafe_margin)) else { panic!() };
+    let Refusal::Invalid { field, reason } = scenario.federation.refused(&coordinator, propose(unsafe_margin)) else {
+        panic!()
+    };
     assert_eq!(
         (field.as_str(), reason.to_string().as_str()),
         ("action.setTimings.timings.margin", "found 1500, wanted for this lease and drift is 1551 or more",)
     );
     let shorter = Timings { lease: 4_000, ..Timings::default() };
-    let Accepted::Waiting { subject, .. } = country.f.act(&coordinator, propose(shorter)) else { panic!() };
-    country.f.act(&country.f.coordinator(1), Command::Approve { subject });
-    let in_force = country.f.state.timings().value;
+    let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose(shorter)) else { panic!() };
+    scenario.federation.act(&scenario.federation.coordinator(1), Command::Approve { subject });
+    let in_force = scenario.federation.state.timings().value;
     assert_eq!((in_force.timings, in_force.lease_before, in_force.margin_before), (shorter, 8_400, 1_600));
 }
 
 #[test]
 fn reserved_ticket_names_are_refused() {
-    let (mut country, _, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
-    let ada = country.ada();
+    let (mut scenario, _, _) = with_exclusive(FenceLevel::Guard, AUTOMATIC);
+    let ada = scenario.ada();
     let open = |text: &str| Command::OpenChange { name: name(text), workload: workload("w"), description: "x".into() };
-    assert!(matches!(country.f.refused(&ada, open("chg-1-w")), Refusal::Invalid { .. }));
+    assert!(matches!(scenario.federation.refused(&ada, open("chg-1-w")), Refusal::Invalid { .. }));
     for number in 0..16 {
-        country.f.act(&ada, open(&format!("c-{number}")));
+        scenario.federation.act(&ada, open(&format!("c-{number}")));
     }
-    assert!(matches!(country.f.refused(&ada, open("c-16")), Refusal::TooLarge { .. }));
+    assert!(matches!(scenario.federation.refused(&ada, open("c-16")), Refusal::TooLarge { .. }));
     // Closed changes are kept for a while, but not permanently.
     for round in 0..40 {
         let mut wanted = spec(exclusive(FenceLevel::Guard), AUTOMATIC, far());
         wanted.rto = round + 1;
-        country.f.act(&ada, apply("w", wanted));
+        scenario.federation.act(&ada, apply("w", wanted));
     }
     let closed = |ticket: &ChangeTicket| ticket.closed;
-    let kept = country.f.state.changes().filter(|held| closed(&held.value)).count();
+    let kept = scenario.federation.state.changes().filter(|held| closed(&held.value)).count();
     assert!((32..=33).contains(&kept), "{kept}");
-    assert!(country.f.state.change(&country.placement("w").change).is_some());
+    assert!(scenario.federation.state.change(&scenario.placement("w").change).is_some());
 }
 
 #[test]
 fn unknown_format_halts_the_replica() {
-    let mut country = Country::new();
-    let (coordinator, second) = (country.f.coordinator(0), country.f.coordinator(1));
+    let mut scenario = Scenario::new();
+    let (coordinator, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
     let propose = |format| Command::Propose { action: verbund_model::resource::Action::SwitchOn { format } };
     for format in [0, 1, verbund_machine::FORMAT + 2] {
-        assert!(matches!(country.refused_everywhere(&coordinator, propose(format)), Refusal::Invalid { .. }));
+        assert!(matches!(scenario.refused_everywhere(&coordinator, propose(format)), Refusal::Invalid { .. }));
     }
     let next = verbund_machine::FORMAT + 1;
     for known in 2..next {
-        let Accepted::Waiting { subject, .. } = country.f.act(&coordinator, propose(known)) else { panic!() };
-        country.f.act(&second, Command::Approve { subject });
+        let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose(known)) else { panic!() };
+        scenario.federation.act(&second, Command::Approve { subject });
     }
-    let Accepted::Waiting { subject, .. } = country.f.act(&coordinator, propose(next)) else { panic!() };
-    let approve = country.f.statement(&second, Command::Approve { subject });
-    let bytes = entry(country.f.clock, &signed(&second, approve.to_payload()));
-    let applied = country.f.apply_bytes(&bytes);
+    let Accepted::Waiting { subject, .. } = scenario.federation.act(&coordinator, propose(next)) else { panic!() };
+    let approve = scenario.federation.statement(&second, Command::Approve { subject });
+    let bytes = entry(scenario.federation.clock, &signed(&second, approve.to_payload()));
+    let applied = scenario.federation.apply_bytes(&bytes);
     assert_eq!(applied.unknown_format, Some(next));
     // A snapshot from after the switch cannot be restored by this release either.
     let mut restore = verbund_machine::Restore::new();
-    country.f.state.records().for_each(|record| restore.push(&record).unwrap());
+    scenario.federation.state.records().for_each(|record| restore.push(&record).unwrap());
     let error = restore.finish().unwrap_err();
     assert_eq!(error, verbund_machine::RestoreError::SwitchedOn { found: next, known: verbund_machine::FORMAT });
 }
 
 #[test]
 fn changed_consent_makes_a_move_due() {
-    let mut country = Country::new();
-    let (ada, chef, node) = (country.ada(), country.chefs[1].clone(), country.node(1));
-    country.f.bind(&chef, "b", "chef", UserRole::CloudServiceKunde, &[]);
+    let mut scenario = Scenario::new();
+    let (ada, chef, node) = (scenario.ada(), scenario.chefs[1].clone(), scenario.node(1));
+    scenario.federation.bind(&chef, "b", "chef", UserRole::CloudServiceKunde, &[]);
     let wanted = spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None);
     let (organisation, customer) = (name("kost"), Some(name("b")));
     let command = Command::ApplyWorkload {
@@ -824,37 +831,37 @@ fn changed_consent_makes_a_move_due() {
         expect: None,
         emergency: None,
     };
-    country.f.act(&ada, command);
-    assert_eq!(country.placement("p").waiting, Some(Waiting::NotPlaceable));
+    scenario.federation.act(&ada, command);
+    assert_eq!(scenario.placement("p").waiting, Some(Waiting::NotPlaceable));
     let consent = |sites: &[&str]| {
         let sites = sites.iter().map(|site| name(site)).collect();
         Command::GiveConsent { consent: Consent { customer: name("b"), workload: workload("p"), sites } }
     };
-    country.f.act(&chef, consent(&["nord"]));
-    country.f.act(&node, Command::Replan { workload: workload("p") });
-    assert_eq!(country.active("p")[0].cluster, name("c-nord"));
-    let before = country.f.state.clone();
-    country.f.act(&chef, consent(&["site-c"]));
-    assert_eq!(country.f.state.concerned_since(&before), [workload("p")].into());
-    assert!(country.f.state.is_due(&workload("p"), country.f.clock));
-    country.f.act(&node, Command::Replan { workload: workload("p") });
-    assert_eq!(country.active("p")[0].cluster, name("c-site-c"));
+    scenario.federation.act(&chef, consent(&["nord"]));
+    scenario.federation.act(&node, Command::Replan { workload: workload("p") });
+    assert_eq!(scenario.active("p")[0].cluster, name("c-nord"));
+    let before = scenario.federation.state.clone();
+    scenario.federation.act(&chef, consent(&["site-c"]));
+    assert_eq!(scenario.federation.state.concerned_since(&before), [workload("p")].into());
+    assert!(scenario.federation.state.is_due(&workload("p"), scenario.federation.clock));
+    scenario.federation.act(&node, Command::Replan { workload: workload("p") });
+    assert_eq!(scenario.active("p")[0].cluster, name("c-site-c"));
 }
 
 /// Only lasting changes to a place concern the workloads there. Values that change often do not.
 #[test]
 fn only_lasting_changes_of_a_place_affect_its_workloads() {
-    let mut country = Country::new();
-    let (ada, agent) = (country.ada(), country.agent("c-nord"));
+    let mut scenario = Scenario::new();
+    let (ada, agent) = (scenario.ada(), scenario.agent("c-nord"));
     for (workload, site) in [("p", "nord"), ("q", "site-b")] {
         let mut wanted = spec(Mode::Parallel { copies: 1 }, AUTOMATIC, None);
         wanted.requirements.sites = [name(site)].into();
-        country.f.act(&ada, apply(workload, wanted));
+        scenario.federation.act(&ada, apply(workload, wanted));
     }
     let mut concerns = |author: &crate::support::keys::Signer, command: Command| {
-        let before = country.f.state.clone();
-        country.f.act(author, command);
-        let concerned = country.f.state.concerned_since(&before);
+        let before = scenario.federation.state.clone();
+        scenario.federation.act(author, command);
+        let concerned = scenario.federation.state.concerned_since(&before);
         assert_eq!(before.concerned_since(&before), [].into());
         concerned.into_iter().map(|name| name.to_string()).collect::<Vec<_>>()
     };

@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use verbund_model::resource::{CopyRole, DatabaseReport, PlacedCopy, ReplicaState, Replication, VoterFinding};
 use verbund_model::{ClusterName, Command};
 
-use crate::country::ended;
 use crate::databases::{CLUSTERS, Scene, site_of};
 use crate::random_placements::calm;
+use crate::scenario::ended;
 use crate::support::build::name;
 use crate::support::random::Random;
 
@@ -44,7 +44,7 @@ struct World {
 
 impl World {
     fn is_lost(&self, cluster: &ClusterName) -> bool {
-        self.scene.country.f.state.is_lost(&name(site_of(cluster.as_str())))
+        self.scene.scenario.federation.state.is_lost(&name(site_of(cluster.as_str())))
     }
 
     /// Returns the standby of a primary if it receives rows.
@@ -63,7 +63,7 @@ impl World {
 
     /// The application writes a row. It runs until its lease ends, even at a lost site.
     fn write(&mut self, cluster: &ClusterName, row: usize) {
-        let lease = self.scene.country.f.state.lease(cluster).unwrap().value.clone();
+        let lease = self.scene.scenario.federation.state.lease(cluster).unwrap().value.clone();
         let site = self.sites.get_mut(cluster).unwrap();
         let runs =
             |copy: &PlacedCopy| copy.role == CopyRole::Active && lease.open && lease.generation == copy.generation;
@@ -80,7 +80,7 @@ impl World {
     /// The agent reads the log, and acts.
     fn reconcile(&mut self, cluster: &ClusterName) {
         let log = self.scene.log();
-        let copy = self.scene.country.placement("w").copies.into_iter().find(|copy| copy.cluster == *cluster);
+        let copy = self.scene.scenario.placement("w").copies.into_iter().find(|copy| copy.cluster == *cluster);
         let (role, is_primary) = (copy.as_ref().map(|copy| copy.role), log.primary == *cluster);
         let site = self.sites.get_mut(cluster).unwrap();
         (site.seen, site.copy) = (Some(log.clone()), copy.clone());
@@ -107,7 +107,7 @@ impl World {
                 }
                 DatabaseReport::Demoted { epoch, token: "token".into() }
             }
-            Some(CopyRole::Stopping) => return drop(self.scene.country.receipt("w", cluster.as_str(), epoch)),
+            Some(CopyRole::Stopping) => return drop(self.scene.scenario.receipt("w", cluster.as_str(), epoch)),
             _ => return,
         };
         self.sites.get_mut(cluster).unwrap().outbox.push(report);
@@ -115,17 +115,17 @@ impl World {
 
     fn step(&mut self, random: &mut Random, number: usize) {
         let cluster: ClusterName = name(random.pick(&CLUSTERS).unwrap());
-        let (is_lost, node) = (self.is_lost(&cluster), self.scene.country.node(0));
-        let lease = self.scene.country.f.state.lease(&cluster).unwrap().value.clone();
+        let (is_lost, node) = (self.is_lost(&cluster), self.scene.scenario.node(0));
+        let lease = self.scene.scenario.federation.state.lease(&cluster).unwrap().value.clone();
         let is_whole = self.sites.keys().all(|one| !self.is_lost(one));
         let site = self.sites.get_mut(&cluster).unwrap();
         match random.below(20) {
             0..=7 if !is_lost => self.reconcile(&cluster),
-            0..=2 if lease.open => self.scene.country.find(&ended(cluster.as_str(), lease.generation)),
+            0..=2 if lease.open => self.scene.scenario.find(&ended(cluster.as_str(), lease.generation)),
             3..=7 => {
                 let site = name(site_of(cluster.as_str()));
-                let presence = self.scene.country.f.state.presence(&site).unwrap().value.number;
-                self.scene.country.find(&VoterFinding::Returned { site, presence });
+                let presence = self.scene.scenario.federation.state.presence(&site).unwrap().value.number;
+                self.scene.scenario.find(&VoterFinding::Returned { site, presence });
             }
             8..=13 if !is_lost && !site.outbox.is_empty() => {
                 let report = site.outbox.remove(site.outbox.len() - 1 - random.below(site.outbox.len().min(2)));
@@ -135,20 +135,20 @@ impl World {
             16 if is_whole => self.scene.lose(cluster.as_str()),
             17 if !lease.open => {
                 let open = Command::OpenLease { cluster, generation: lease.generation + 1, refusal: None };
-                self.scene.country.f.try_to(&node, open);
+                self.scene.scenario.federation.try_to(&node, open);
             }
             18 => {
                 let drill = Command::StartDrill { workload: name("w"), emergency: None };
                 let failover = Command::Failover { workload: name("w"), to: None, accept_loss: false };
                 self.scene
-                    .country
-                    .f
-                    .try_to(&self.scene.country.ada(), if random.chance(50) { drill } else { failover });
+                    .scenario
+                    .federation
+                    .try_to(&self.scene.scenario.ada(), if random.chance(50) { drill } else { failover });
             }
             _ => {}
         }
-        if self.scene.country.f.state.is_due(&name("w"), self.scene.country.f.clock) {
-            self.scene.country.f.act(&node, Command::Replan { workload: name("w") });
+        if self.scene.scenario.federation.state.is_due(&name("w"), self.scene.scenario.federation.clock) {
+            self.scene.scenario.federation.act(&node, Command::Replan { workload: name("w") });
         }
         for (offset, cluster) in CLUSTERS.iter().enumerate() {
             self.write(&name(cluster), 3 * number + offset);
@@ -163,11 +163,11 @@ impl World {
 
     /// Checks that a calm network heals the database, and undoes all of it.
     fn check_healing(&mut self, replans: bool) -> Result<(), String> {
-        let bookmark = self.scene.country.f.bookmark();
+        let bookmark = self.scene.scenario.federation.bookmark();
         let before = (self.sites.clone(), self.acknowledged.clone(), self.promotions);
         self.heal(replans)?;
 
-        self.scene.country.f.rewind(bookmark);
+        self.scene.scenario.federation.rewind(bookmark);
         (self.sites, self.acknowledged, self.promotions) = before;
         Ok(())
     }
@@ -175,7 +175,7 @@ impl World {
     fn heal(&mut self, replans: bool) -> Result<(), String> {
         self.sites.values_mut().for_each(|site| site.connected = true);
         for round in 0..CALM_ROUNDS {
-            calm::lead(&mut self.scene.country, replans)?;
+            calm::lead(&mut self.scene.scenario, replans)?;
             for cluster in CLUSTERS {
                 self.reconcile(&name(cluster));
                 for report in std::mem::take(&mut self.sites.get_mut(&name::<ClusterName>(cluster)).unwrap().outbox) {
@@ -190,7 +190,7 @@ impl World {
                 return Ok(());
             }
         }
-        Err(format!("the database does not heal: {:?}; {:?}", self.scene.log(), self.scene.country.placement("w")))
+        Err(format!("the database does not heal: {:?}; {:?}", self.scene.log(), self.scene.scenario.placement("w")))
     }
 }
 

@@ -10,8 +10,8 @@ mod generator;
 use std::collections::{BTreeMap, BTreeSet};
 
 use self::generator::{Generator, Step};
-use crate::country::restored;
 use crate::runs::{self, Counts, Least, Run};
+use crate::scenario::restored;
 use crate::support::build::{Ca, Founders, at};
 use crate::support::keys::{Keyring, Signer, TestVerifier};
 use verbund_identity::{Directive, Genesis, Precondition};

@@ -10,8 +10,8 @@ mod generator;
 mod healing;
 
 use self::generator::Generator;
-use crate::country::{Country, restored};
 use crate::runs::{self, Counts, Least, Run};
+use crate::scenario::{Scenario, restored};
 use crate::support::build::{at, entry, signed};
 use verbund_machine::{FORMAT, LogEntry, State};
 
@@ -38,48 +38,49 @@ fn replicas_agree_in_the_latest_format() {
 /// Positive control for the check of healing.
 #[test]
 fn workloads_stay_down_if_the_leader_does_not_replan() {
-    let mut country = Country::new();
-    country.f.switch_all_on();
-    let mut generator = Generator::new(1, &mut country);
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    let mut generator = Generator::new(1, &mut scenario);
     let stuck = (0..2_000).find_map(|case| {
-        let (author, command) = generator.next(&country);
-        country.f.try_to(&author, command);
-        (case % 20 == 0).then(|| healing::check(&mut country, &generator, false).err()).flatten()
+        let (author, command) = generator.next(&scenario);
+        scenario.federation.try_to(&author, command);
+        (case % 20 == 0).then(|| healing::check(&mut scenario, &generator, false).err()).flatten()
     });
     assert!(stuck.as_ref().is_some_and(|why| why.contains("does not run")), "{stuck:?}");
 }
 
 fn run(format: u32) {
-    runs::run("random_placements", format, CASES, &LEAST, run_country);
+    runs::run("random_placements", format, CASES, &LEAST, run_scenario);
 }
 
 /// Returns the final state.
-fn run_country(run: &Run, counts: &mut Counts) -> State {
-    let mut country = Country::new();
-    country.f.switch_on(run.format);
-    let mut generator = Generator::new(run.seed.wrapping_mul(1_000_003) + run.number, &mut country);
-    let mut other = restored(&country.f.state);
+fn run_scenario(run: &Run, counts: &mut Counts) -> State {
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_on(run.format);
+    let mut generator = Generator::new(run.seed.wrapping_mul(1_000_003) + run.number, &mut scenario);
+    let mut other = restored(&scenario.federation.state);
     for case in 0..run.cases {
-        let (author, command) = generator.next(&country);
-        let before = country.f.index;
-        let statement = country.f.statement(&author, command.clone());
-        if country.f.index > before {
+        let (author, command) = generator.next(&scenario);
+        let before = scenario.federation.index;
+        let statement = scenario.federation.statement(&author, command.clone());
+        if scenario.federation.index > before {
             // `statement` opened a session first, which the other replica has not applied.
-            other = restored(&country.f.state);
+            other = restored(&scenario.federation.state);
         }
-        let bytes = entry(country.f.clock, &signed(&author, statement.to_payload()));
-        let applied = country.f.apply_bytes(&bytes);
+        let bytes = entry(scenario.federation.clock, &signed(&author, statement.to_payload()));
+        let applied = scenario.federation.apply_bytes(&bytes);
         let place = format!("federation {}, case {case}, {command:?}", run.number);
-        let theirs = other.apply(at(country.f.index), LogEntry::Command(&bytes), &country.f.verifier);
+        let theirs =
+            other.apply(at(scenario.federation.index), LogEntry::Command(&bytes), &scenario.federation.verifier);
         assert_eq!(theirs, applied, "{place}");
         counts.add_outcome(&command, applied.outcome.as_ref().unwrap());
 
         if (case + run.number).is_multiple_of(CALM_INTERVAL) {
-            let healed = healing::check(&mut country, &generator, true).unwrap_or_else(|why| panic!("{place}: {why}"));
+            let healed = healing::check(&mut scenario, &generator, true).unwrap_or_else(|why| panic!("{place}: {why}"));
             (0..healed).for_each(|_| counts.add("healing", "workloads that run again"));
         }
     }
-    let state = country.f.state;
+    let state = scenario.federation.state;
     assert_eq!(state.head(), other.head());
     assert_eq!(state.recompute_hash(), state.head().state);
     assert_eq!(restored(&state).head(), state.head());

@@ -5,34 +5,35 @@ use verbund_model::resource::{ChangeKind, CoordinatorName, DistanceClass, Failov
 use verbund_model::view::Kind;
 use verbund_model::{Command, WrittenResource};
 
-use crate::country::{Country, apply, observation, restored, spec, unreachable, workload};
+use crate::scenario::{Scenario, apply, observation, restored, spec, unreachable, workload};
 use crate::support::build::name;
 
 /// Runs a workload through several changes. Returns the stored state as text, and the reasons that people read.
 fn told(format: bool) -> (String, Vec<String>) {
-    let mut country = Country::new();
+    let mut scenario = Scenario::new();
     if format {
-        country.f.switch_all_on();
+        scenario.federation.switch_all_on();
     }
-    let (ada, agent) = (country.ada(), country.agent("c-nord"));
+    let (ada, agent) = (scenario.ada(), scenario.agent("c-nord"));
     let mut wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
     wanted.requirements.sites = [name("nord")].into();
-    country.f.act(&ada, apply("p", wanted.clone()));
+    scenario.federation.act(&ada, apply("p", wanted.clone()));
     wanted.requirements.sites = [].into();
-    country.f.act(&ada, apply("p", wanted));
+    scenario.federation.act(&ada, apply("p", wanted));
     for impairment in ["the disk is full", ""] {
         let observation = observation(false, impairment);
-        country.f.act(&agent, Command::Observe { cluster: name("c-nord"), observation });
+        scenario.federation.act(&agent, Command::Observe { cluster: name("c-nord"), observation });
     }
-    country.find(&unreachable("nord", 0));
+    scenario.find(&unreachable("nord", 0));
     let (to, emergency) = (name("c-site-c"), Some("Strom fällt aus".to_owned()));
-    if country.active("p")[0].cluster != to {
-        country.f.act(&ada, Command::Relocate { workload: workload("p"), to, emergency });
+    if scenario.active("p")[0].cluster != to {
+        scenario.federation.act(&ada, Command::Relocate { workload: workload("p"), to, emergency });
     }
-    assert_eq!(restored(&country.f.state).head(), country.f.state.head());
-    let held: Vec<String> = country.f.state.records().map(|row| String::from_utf8_lossy(&row).into_owned()).collect();
+    assert_eq!(restored(&scenario.federation.state).head(), scenario.federation.state.head());
+    let held: Vec<String> =
+        scenario.federation.state.records().map(|row| String::from_utf8_lossy(&row).into_owned()).collect();
     let words = |kind, field: &str| -> Vec<String> {
-        let all = country.f.state.list(kind, None, 100);
+        let all = scenario.federation.state.list(kind, None, 100);
         all.iter().filter_map(|one| one.spec[field].as_str().map(str::to_owned)).collect()
     };
     (held.concat(), [words(Kind::Change, "description"), words(Kind::Incident, "reason")].concat())
@@ -58,23 +59,25 @@ fn state_contains_no_text_of_reasons() {
 #[test]
 fn adding_a_standby_is_not_an_emergency() {
     let kinds = |format: bool| {
-        let mut country = Country::new();
+        let mut scenario = Scenario::new();
         if format {
-            country.f.switch_all_on();
+            scenario.federation.switch_all_on();
         }
-        let (ada, node) = (country.ada(), country.node(1));
+        let (ada, node) = (scenario.ada(), scenario.node(1));
         for cluster in ["c-site-b", "c-site-c"] {
-            let chef = country.chefs[if cluster == "c-site-b" { 1 } else { 2 }].clone();
-            country.f.act(&chef, Command::CordonCluster { name: name(cluster), cordoned: true });
+            let chef = scenario.chefs[if cluster == "c-site-b" { 1 } else { 2 }].clone();
+            scenario.federation.act(&chef, Command::CordonCluster { name: name(cluster), cordoned: true });
         }
         let standby = Some(Standby { distance: DistanceClass::Betriebsredundant });
-        country.f.act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, standby)));
-        let (before, chef) = (country.copies("p"), country.chefs[1].clone());
+        scenario
+            .federation
+            .act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, standby)));
+        let (before, chef) = (scenario.copies("p"), scenario.chefs[1].clone());
         assert_eq!(before.len(), 1, "{before:?}");
-        country.f.act(&chef, Command::CordonCluster { name: name("c-site-b"), cordoned: false });
-        country.f.act(&node, Command::Replan { workload: workload("p") });
-        assert_eq!(country.copies("p").len(), 2);
-        let changes = country.f.state.changes();
+        scenario.federation.act(&chef, Command::CordonCluster { name: name("c-site-b"), cordoned: false });
+        scenario.federation.act(&node, Command::Replan { workload: workload("p") });
+        assert_eq!(scenario.copies("p").len(), 2);
+        let changes = scenario.federation.state.changes();
         changes.map(|change| (change.value.kind, change.value.closed)).collect::<Vec<_>>()
     };
     assert_eq!(kinds(true), [(ChangeKind::Normal, true); 2]);
@@ -83,36 +86,38 @@ fn adding_a_standby_is_not_an_emergency() {
 
 #[test]
 fn reported_incidents_are_closed_only_by_people() {
-    let mut country = Country::new();
-    country.f.switch_all_on();
-    let (ada, other, agent) = (country.ada(), country.chefs[1].clone(), country.agent("c-nord"));
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    let (ada, other, agent) = (scenario.ada(), scenario.chefs[1].clone(), scenario.agent("c-nord"));
     let mut wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
     wanted.requirements.sites = [name("nord")].into();
-    country.f.act(&ada, apply("p", wanted));
+    scenario.federation.act(&ada, apply("p", wanted));
     let report = |incident: &str, customer: Option<&str>| Command::OpenIncident {
         name: name(incident),
         workload: workload("p"),
         reason: "{\"siteLost\":{\"site\":\"nord\"}}".to_owned(),
         customer: customer.map(name),
     };
-    let refusal = country.refused_everywhere(&other, report("langsam", None)).to_string();
+    let refusal = scenario.refused_everywhere(&other, report("langsam", None)).to_string();
     assert!(refusal.contains("softwarebetreiber"), "{refusal}");
-    let refusal = country.refused_everywhere(&ada, report("langsam", Some("kost"))).to_string();
+    let refusal = scenario.refused_everywhere(&ada, report("langsam", Some("kost"))).to_string();
     assert!(refusal.contains("is not the customer"), "{refusal}");
-    let refusal = country.refused_everywhere(&ada, report("inc-7", None)).to_string();
+    let refusal = scenario.refused_everywhere(&ada, report("inc-7", None)).to_string();
     assert!(refusal.contains("names that are given"), "{refusal}");
-    country.f.act(&ada, report("langsam", None));
+    scenario.federation.act(&ada, report("langsam", None));
     // A person's report is never parsed as a reason of the federation, even if it looks like one.
-    let read = country.f.state.get(Kind::Incident, "langsam").unwrap();
+    let read = scenario.federation.state.get(Kind::Incident, "langsam").unwrap();
     assert_eq!(read.spec["reason"], "{\"siteLost\":{\"site\":\"nord\"}}");
     // Once the cluster is well again, the agent's incident is resolved, but the person's stays open.
     for ready in [false, true] {
-        country.f.act(&agent, Command::Observe { cluster: name("c-nord"), observation: observation(ready, "") });
+        scenario
+            .federation
+            .act(&agent, Command::Observe { cluster: name("c-nord"), observation: observation(ready, "") });
     }
-    let open = |country: &Country| country.f.state.incidents().filter(|held| !held.value.resolved).count();
-    assert_eq!((open(&country), country.f.state.incidents().count()), (1, 2));
-    country.f.act(&ada, Command::CloseIncident { name: name("langsam") });
-    assert_eq!(open(&country), 0);
+    let open = |scenario: &Scenario| scenario.federation.state.incidents().filter(|held| !held.value.resolved).count();
+    assert_eq!((open(&scenario), scenario.federation.state.incidents().count()), (1, 2));
+    scenario.federation.act(&ada, Command::CloseIncident { name: name("langsam") });
+    assert_eq!(open(&scenario), 0);
 }
 
 /// Returns the command that names the coordinator with this key.
@@ -124,34 +129,36 @@ pub fn named(key: verbund_model::KeyId, text: &str) -> Command {
 
 #[test]
 fn coordinator_can_only_set_its_own_display_name() {
-    let mut country = Country::new();
-    country.f.switch_all_on();
-    let (first, second) = (country.f.coordinator(0), country.f.coordinator(1));
-    let refusal = country.refused_everywhere(&second, named(first.id, "Ada")).to_string();
+    let mut scenario = Scenario::new();
+    scenario.federation.switch_all_on();
+    let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
+    let refusal = scenario.refused_everywhere(&second, named(first.id, "Ada")).to_string();
     assert!(refusal.contains("whoever has the key"), "{refusal}");
-    country.f.act(&first, named(first.id, "Leitstelle Nord"));
-    let found = country.f.state.coordinator_name(&first.id).unwrap();
+    scenario.federation.act(&first, named(first.id, "Leitstelle Nord"));
+    let found = scenario.federation.state.coordinator_name(&first.id).unwrap();
     assert_eq!(found.value.display_name, "Leitstelle Nord");
     let delete = Command::Delete { kind: Kind::CoordinatorName, name: first.id.to_string() };
-    let refusal = country.refused_everywhere(&second, delete.clone()).to_string();
+    let refusal = scenario.refused_everywhere(&second, delete.clone()).to_string();
     assert!(refusal.contains("whoever has the key"), "{refusal}");
-    country.f.act(&first, delete);
+    scenario.federation.act(&first, delete);
 }
 
 /// A coordinator can delete an offer that is wrong, or whose provider does not answer.
 #[test]
 fn coordinators_delete_catalogue_entries() {
     for (format, allowed) in [(false, false), (true, true)] {
-        let mut country = Country::new();
+        let mut scenario = Scenario::new();
         if format {
-            country.f.switch_all_on();
+            scenario.federation.switch_all_on();
         }
-        let (ada, first) = (country.ada(), country.f.coordinator(0));
-        country.f.bind(&ada, "kost", "ada", verbund_model::resource::UserRole::CloudServiceAnbieter, &[]);
+        let (ada, first) = (scenario.ada(), scenario.federation.coordinator(0));
+        scenario.federation.bind(&ada, "kost", "ada", verbund_model::resource::UserRole::CloudServiceAnbieter, &[]);
         let (schema_version, document) = (1, crate::support::build::document("{}"));
         let organisation = name("kost");
-        country.f.act(&ada, Command::ApplyCatalogueEntry { name: name("db"), organisation, schema_version, document });
-        let outcome = country.f.try_to(&first, Command::DeleteCatalogueEntry { name: name("db") });
+        scenario
+            .federation
+            .act(&ada, Command::ApplyCatalogueEntry { name: name("db"), organisation, schema_version, document });
+        let outcome = scenario.federation.try_to(&first, Command::DeleteCatalogueEntry { name: name("db") });
         assert_eq!(matches!(outcome, verbund_model::Outcome::Accepted(_)), allowed, "{outcome:?}");
     }
 }

@@ -9,7 +9,7 @@ use crate::support::build::{Ca, ca_params, name};
 use crate::support::keys::Signer;
 
 struct Rotation {
-    f: Federation,
+    federation: Federation,
     operator: Signer,
 }
 
@@ -20,16 +20,16 @@ impl Rotation {
         let role = UserRole::Plattformbetreiber;
         let bind = Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() };
         f.act(&operator, bind);
-        Self { f, operator }
+        Self { federation: f, operator }
     }
 
     fn site(&self) -> Site {
-        self.f.state.site(&name("nord")).unwrap().value.clone()
+        self.federation.state.site(&name("nord")).unwrap().value.clone()
     }
 
     fn try_to(&mut self, step: AuthorityStep) -> Outcome {
         let author = self.operator.clone();
-        self.f.try_to(&author, Command::RotateAuthority { site: name("nord"), step })
+        self.federation.try_to(&author, Command::RotateAuthority { site: name("nord"), step })
     }
 
     #[track_caller]
@@ -57,7 +57,7 @@ impl Rotation {
     }
 
     fn binding(&self, certificate: &Der) -> Vec<u8> {
-        authority_binding(&self.f.state.federation().value.id, &name("nord"), certificate)
+        authority_binding(&self.federation.state.federation().value.id, &name("nord"), certificate)
     }
 
     fn prepare(&self, certificate: &Der, holder: &Signer) -> AuthorityStep {
@@ -67,8 +67,8 @@ impl Rotation {
 
     /// A new CA below the site's root.
     fn new_ca(&mut self) -> (Signer, Der) {
-        let signer = self.f.ring.p384();
-        let der = self.f.founders.root.below(&format!("issuing {}", signer.id), signer.clone()).der;
+        let signer = self.federation.ring.p384();
+        let der = self.federation.founders.root.below(&format!("issuing {}", signer.id), signer.clone()).der;
         (signer, der)
     }
 
@@ -121,8 +121,8 @@ fn rotation_can_be_reversed_before_revocation() {
         "a revoked CA must not issue again"
     );
     // A new certificate does not bring back a revoked key either.
-    let again = r.f.founders.issuing.signer.clone();
-    let der = r.f.founders.root.below("issuing again", again.clone()).der;
+    let again = r.federation.founders.issuing.signer.clone();
+    let der = r.federation.founders.root.below("issuing again", again.clone()).der;
     let step = r.prepare(&der, &again);
     assert!(matches!(r.refused(step), Refusal::Conflict { .. }));
 }
@@ -131,27 +131,27 @@ fn rotation_can_be_reversed_before_revocation() {
 fn new_ca_needs_proof_and_the_sites_root() {
     let mut r = Rotation::new();
     let (new, der) = r.new_ca();
-    let other = r.f.ring.p384();
+    let other = r.federation.ring.p384();
     let step = r.prepare(&der, &other);
     assert!(matches!(r.refused(step), Refusal::BadProof { .. }), "a proof by another key must be refused");
     // The proof was made for another certificate of the same key.
-    let twin = r.f.founders.root.below("issuing twin", new.clone()).der;
+    let twin = r.federation.founders.root.below("issuing twin", new.clone()).der;
     let AuthorityStep::Prepare { proof, .. } = r.prepare(&twin, &new) else { unreachable!() };
     let step = AuthorityStep::Prepare { certificate: der.clone(), proof };
     assert!(matches!(r.refused(step), Refusal::BadProof { .. }));
     // These certificates are signed by a forged root, self-signed, allowed to issue further CAs, expired, and not a
     // certificate at all.
-    let forged = Ca::root("root nord", r.f.ring.p384()).below("issuing", new.clone()).der;
+    let forged = Ca::root("root nord", r.federation.ring.p384()).below("issuing", new.clone()).der;
     let own = Ca::own(ca_params("issuing own", Some(0), 2039), new.clone()).der;
-    let long = r.f.founders.root.issue(ca_params("issuing long", Some(1), 2039), new.clone()).der;
-    let over = r.f.founders.root.issue(ca_params("issuing over", Some(0), 2025), new.clone()).der;
+    let long = r.federation.founders.root.issue(ca_params("issuing long", Some(1), 2039), new.clone()).der;
+    let over = r.federation.founders.root.issue(ca_params("issuing over", Some(0), 2025), new.clone()).der;
     for (what, der) in [("forged", forged), ("own", own), ("long", long), ("over", over), ("none", Der(vec![1]))] {
         let step = r.prepare(&der, &new);
         assert!(matches!(r.refused(step), Refusal::Invalid { .. }), "{what}");
     }
     // A CA's key must be P-384.
-    let small = r.f.ring.p256();
-    let der256 = r.f.founders.root.below("issuing small", small.clone()).der;
+    let small = r.federation.ring.p256();
+    let der256 = r.federation.founders.root.below("issuing small", small.clone()).der;
     let step = r.prepare(&der256, &small);
     assert!(matches!(r.refused(step), Refusal::Invalid { .. }));
     // Control: the first certificate is still accepted.
@@ -164,13 +164,14 @@ fn only_the_issuing_ca_signs_for_new_nodes() {
     let mut r = Rotation::new();
     let (new, der) = r.new_ca();
     let step = r.prepare(&der, &new);
-    let coordinator = r.f.coordinator(0);
-    let outcome = r.f.try_to(&coordinator, Command::RotateAuthority { site: name("nord"), step: step.clone() });
+    let coordinator = r.federation.coordinator(0);
+    let outcome =
+        r.federation.try_to(&coordinator, Command::RotateAuthority { site: name("nord"), step: step.clone() });
     assert!(matches!(outcome, Outcome::Refused(Refusal::NotAuthorised { .. })), "{outcome:?}");
     r.accepted(step);
     r.accepted(AuthorityStep::Activate { key: new.id });
-    let node = r.f.ring.p256();
-    let binding = node_binding(&r.f.state.federation().value.id, &name("nord"), &node.key);
+    let node = r.federation.ring.p256();
+    let binding = node_binding(&r.federation.state.federation().value.id, &name("nord"), &node.key);
     let add = |issuing: &Signer| Command::AddNode {
         site: name("nord"),
         key: node.key.clone(),
@@ -178,10 +179,10 @@ fn only_the_issuing_ca_signs_for_new_nodes() {
         issuing_proof: Der(issuing.sign(&binding)),
         node_proof: Der(node.sign(&binding)),
     };
-    let (author, old) = (r.operator.clone(), r.f.founders.issuing.signer.clone());
-    let outcome = r.f.try_to(&author, add(&old));
+    let (author, old) = (r.operator.clone(), r.federation.founders.issuing.signer.clone());
+    let outcome = r.federation.try_to(&author, add(&old));
     assert!(matches!(outcome, Outcome::Refused(Refusal::BadProof { .. })), "{outcome:?}");
-    assert!(matches!(r.f.act(&author, add(&new)), Accepted::Admitted { .. }));
+    assert!(matches!(r.federation.act(&author, add(&new)), Accepted::Admitted { .. }));
 }
 
 #[test]
@@ -197,7 +198,7 @@ fn exclusion_covers_former_cas_of_the_site() {
     let (third, der) = r.new_ca();
     let step = r.prepare(&der, &third);
     r.accepted(step);
-    let order = r.f.state.exclude_site_order(&name("nord"), "compromised").unwrap();
+    let order = r.federation.state.exclude_site_order(&name("nord"), "compromised").unwrap();
     for key in [first, second.id, third.id] {
         assert!(order.keys().contains(&key), "{key}");
     }

@@ -5,8 +5,8 @@ use verbund_model::local::Month;
 use verbund_model::resource::{CopyPhase, Millis};
 use verbund_model::{Accepted, Command};
 
-use crate::country::{restored, unreachable};
 use crate::market::{DAY, Market, ordered_spec, workload};
+use crate::scenario::{restored, unreachable};
 use crate::support::build::name;
 
 mod gaps;
@@ -58,8 +58,9 @@ fn figures_do_not_depend_on_when_the_month_is_closed() {
             market.keep_quorum_until(later)
         }
         market.step(OrderStep::End {});
-        ["2027-03", "2027-04", "2027-05"]
-            .map(|text| restored(&market.country.f.state).statement(&(name("db"), month(text))).unwrap().value.clone())
+        ["2027-03", "2027-04", "2027-05"].map(|text| {
+            restored(&market.scenario.federation.state).statement(&(name("db"), month(text))).unwrap().value.clone()
+        })
     };
     assert_eq!(run(true), run(false));
 }
@@ -68,7 +69,7 @@ fn figures_do_not_depend_on_when_the_month_is_closed() {
 fn closing_a_month_early_changes_nothing() {
     let mut market = active_in("2027-03");
     assert!(matches!(
-        market.country.f.act(&market.country.node(1), Command::CloseMonth {}),
+        market.scenario.federation.act(&market.scenario.node(1), Command::CloseMonth {}),
         Accepted::Unchanged { .. }
     ));
 }
@@ -91,7 +92,7 @@ fn change_of_plan_splits_the_month() {
 fn loss_of_a_site_counts_as_downtime_until_another_copy_is_ready() {
     let mut market = active_in("2027-04");
     let lost = market.cluster();
-    market.country.find(&unreachable(lost.strip_prefix("c-").unwrap(), 0));
+    market.scenario.find(&unreachable(lost.strip_prefix("c-").unwrap(), 0));
     market.wait(HOUR);
     market.report(CopyPhase::Ready);
     market.wait_until(month("2027-05").start());
@@ -167,7 +168,7 @@ fn usage_has_the_price_of_the_present_plan() {
         market.step(OrderStep::Provided {});
     }
     market.step(usage("2", None));
-    let statement = &market.country.f.state.statements().last().unwrap().value;
+    let statement = &market.scenario.federation.state.statements().last().unwrap().value;
     let backups = statement.lines.iter().filter(|line| line.unit.as_str() == "backup");
     assert_eq!(backups.map(|line| line.cost.to_string()).collect::<Vec<_>>(), ["1", "0"]);
 }
@@ -180,5 +181,5 @@ fn version_without_a_workload_is_not_measured() {
     market.step(market.changing("18", "s"));
     market.step(OrderStep::Provided {});
     market.wait(70 * DAY);
-    assert_eq!(market.country.f.state.statements().last().unwrap().value.availability, None);
+    assert_eq!(market.scenario.federation.state.statements().last().unwrap().value.availability, None);
 }

@@ -13,7 +13,7 @@ use crate::support::keys::Signer;
 
 /// Two sites, `nord` and `sued`, each with a node. `nord` replaces its anchor.
 struct Replacing {
-    f: Federation,
+    federation: Federation,
     operator: Signer,
     /// The nodes of `nord` and `sued`.
     nodes: [(NodeId, Signer); 2],
@@ -27,7 +27,7 @@ impl Replacing {
         f.organisation("amt");
         let asking = f.ask("sued", "amt", "DE-BY");
         let nodes = [(NodeId(1), f.founders.node.clone()), (f.admit(&asking), asking.node.clone())];
-        Self { f, operator, nodes }
+        Self { federation: f, operator, nodes }
     }
 
     fn site(&self) -> Site {
@@ -35,7 +35,7 @@ impl Replacing {
     }
 
     fn site_named(&self, site: &str) -> Site {
-        self.f.state.site(&name(site)).unwrap().value.clone()
+        self.federation.state.site(&name(site)).unwrap().value.clone()
     }
 
     fn succession(&self) -> Succession {
@@ -44,17 +44,17 @@ impl Replacing {
 
     /// Returns a new root, and the certificate that the current root issues for it.
     fn next_root(&mut self) -> (Ca, Voucher) {
-        let signer = self.f.ring.p384();
+        let signer = self.federation.ring.p384();
         let common_name = format!("root {}", signer.id);
-        let link = self.f.founders.root.issue(ca_params(&common_name, Some(1), 2039), signer.clone()).der;
+        let link = self.federation.founders.root.issue(ca_params(&common_name, Some(1), 2039), signer.clone()).der;
         (Ca::root(&common_name, signer), Voucher::Root { link })
     }
 
     fn propose(&mut self, site: &str, certificate: &Der, voucher: &Voucher) -> Outcome {
         let (site, certificate, voucher) = (name(site), certificate.clone(), voucher.clone());
         let action = Action::ReplaceAnchor { site, certificate, voucher };
-        let coordinator = self.f.coordinator(0);
-        self.f.try_to(&coordinator, Command::Propose { action })
+        let coordinator = self.federation.coordinator(0);
+        self.federation.try_to(&coordinator, Command::Propose { action })
     }
 
     /// Replaces a site's anchor with the approval of two coordinators.
@@ -66,8 +66,8 @@ impl Replacing {
             other => panic!("{other:?}"),
         };
         assert_eq!(self.site_named(site), before, "one approval must not change the site");
-        let second = self.f.coordinator(1);
-        assert!(matches!(self.f.act(&second, Command::Approve { subject }), Accepted::Changed { .. }));
+        let second = self.federation.coordinator(1);
+        assert!(matches!(self.federation.act(&second, Command::Approve { subject }), Accepted::Changed { .. }));
     }
 
     #[track_caller]
@@ -80,7 +80,7 @@ impl Replacing {
 
     fn step(&mut self, step: AuthorityStep) -> Outcome {
         let operator = self.operator.clone();
-        self.f.try_to(&operator, Command::RotateAuthority { site: name("nord"), step })
+        self.federation.try_to(&operator, Command::RotateAuthority { site: name("nord"), step })
     }
 
     #[track_caller]
@@ -103,31 +103,35 @@ impl Replacing {
 
     /// Returns the key of a new CA below a root, and the step that announces it.
     fn below(&mut self, root: &Ca) -> (KeyId, AuthorityStep) {
-        let signer = self.f.ring.p384();
+        let signer = self.federation.ring.p384();
         let certificate = root.below(&format!("issuing {}", signer.id), signer.clone()).der;
-        let binding = authority_binding(&self.f.state.federation().value.id, &name("nord"), &certificate);
+        let binding = authority_binding(&self.federation.state.federation().value.id, &name("nord"), &certificate);
         (signer.id, AuthorityStep::Prepare { proof: Der(signer.sign(&binding)), certificate })
     }
 
     fn confirm(&mut self, node: usize, site: &str, anchor: KeyId) -> Accepted {
         let author = self.nodes[node].1.clone();
-        self.f.act(&author, Command::ConfirmAnchor { site: name(site), anchor })
+        self.federation.act(&author, Command::ConfirmAnchor { site: name(site), anchor })
     }
 }
 
 #[test]
 fn new_root_issues_after_every_node_trusts_it() {
     let mut r = Replacing::new();
-    let (old_ca, old_root) = (key_id(&r.site().issuing_key), r.f.founders.root.signer.id);
+    let (old_ca, old_root) = (key_id(&r.site().issuing_key), r.federation.founders.root.signer.id);
     let (next, voucher) = r.next_root();
     r.agree("nord", &next.der, &voucher);
-    assert_eq!(r.site().anchors, [r.f.founders.root.der.clone(), next.der.clone()], "both anchors must be valid");
+    assert_eq!(
+        r.site().anchors,
+        [r.federation.founders.root.der.clone(), next.der.clone()],
+        "both anchors must be valid"
+    );
     assert_eq!(r.succession().anchor, next.signer.id);
     assert_eq!(r.succession().awaited, r.nodes.iter().map(|(node, _)| *node).collect());
     // There is only one replacement at a time. No new CA can be announced below the old root.
     let (other, voucher) = r.next_root();
     assert!(matches!(r.not_agreed("nord", &other.der, &voucher), Refusal::Conflict { .. }));
-    let old = Ca::root("root nord", r.f.founders.root.signer.clone());
+    let old = Ca::root("root nord", r.federation.founders.root.signer.clone());
     let (_, below_old) = r.below(&old);
     assert!(matches!(r.refused(below_old), Refusal::Conflict { .. }));
 
@@ -170,7 +174,7 @@ fn new_root_issues_after_every_node_trusts_it() {
     assert!(matches!(r.refused(AuthorityStep::DropRoot { key: next.signer.id }), Refusal::Conflict { .. }));
 
     // An exclusion covers every key that the site ever had.
-    let order = r.f.state.exclude_site_order(&name("nord"), "compromised").unwrap();
+    let order = r.federation.state.exclude_site_order(&name("nord"), "compromised").unwrap();
     for key in [old_root, old_ca, next.signer.id, new_ca] {
         assert!(order.keys().contains(&key), "{key}");
     }
@@ -187,7 +191,7 @@ fn new_root_can_be_withdrawn() {
     assert!(matches!(r.refused(back.clone()), Refusal::Conflict { .. }));
     r.accepted(AuthorityStep::Withdraw { key: new_ca });
     r.accepted(back);
-    assert_eq!((r.site().anchors, r.site().succession), (vec![r.f.founders.root.der.clone()], None));
+    assert_eq!((r.site().anchors, r.site().succession), (vec![r.federation.founders.root.der.clone()], None));
     // A withdrawn root cannot return, but the site can propose another one.
     assert!(matches!(r.not_agreed("nord", &next.der, &voucher), Refusal::Conflict { .. }));
     let (another, voucher) = r.next_root();
@@ -202,13 +206,13 @@ fn new_root_needs_the_old_root_and_coordinators() {
     // Neither the holder of the old root nor the site's operator can propose it.
     let operator = r.operator.clone();
     let action = Action::ReplaceAnchor { site: name("nord"), certificate: next.der.clone(), voucher: voucher.clone() };
-    assert!(matches!(r.f.refused(&operator, Command::Propose { action }), Refusal::NotAuthorised { .. }));
+    assert!(matches!(r.federation.refused(&operator, Command::Propose { action }), Refusal::NotAuthorised { .. }));
 
     // Coordinators cannot replace it without the old root. A forged root, the new root itself and another site's root
     // do not count.
     let bad_proof = |refusal| matches!(refusal, Refusal::BadProof { which } if which.to_string() == "present root");
     let common_name = format!("root {}", next.signer.id);
-    let forger = Ca::root("root nord", r.f.ring.p384());
+    let forger = Ca::root("root nord", r.federation.ring.p384());
     let forged = forger.issue(ca_params(&common_name, Some(1), 2039), next.signer.clone()).der;
     for link in [forged, next.der.clone()] {
         let refusal = r.not_agreed("nord", &next.der, &Voucher::Root { link });
@@ -220,14 +224,14 @@ fn new_root_needs_the_old_root_and_coordinators() {
     let (other, _) = r.next_root();
     let refusal = r.not_agreed("nord", &other.der, &voucher);
     assert!(matches!(refusal, Refusal::Invalid { field, .. } if field.ends_with("link")));
-    let ca = r.f.founders.root.below(&common_name, next.signer.clone()).der;
+    let ca = r.federation.founders.root.below(&common_name, next.signer.clone()).der;
     let refusal = r.not_agreed("nord", &next.der, &Voucher::Root { link: ca.clone() });
     assert!(matches!(refusal, Refusal::Invalid { .. }), "a CA's certificate must not be accepted as a root");
     // The new key did not sign this certificate, so nothing proves that its submitter holds the key.
     let refusal = r.not_agreed("nord", &link, &voucher);
     assert!(matches!(refusal, Refusal::BadProof { which } if which.to_string() == "new root"));
     // The CA below a root cannot replace that root either.
-    let endorsement = Der(r.f.founders.issuing.signer.sign(b"m"));
+    let endorsement = Der(r.federation.founders.issuing.signer.sign(b"m"));
     let voucher_of_ca = Voucher::Authority { endorsement: endorsement.clone(), proof: endorsement };
     assert!(matches!(r.not_agreed("nord", &ca, &voucher_of_ca), Refusal::Invalid { .. }));
 
@@ -246,41 +250,41 @@ fn removed_node_does_not_delay_the_new_root() {
     let activate = AuthorityStep::Activate { key: new_ca };
     assert!(matches!(r.refused(activate.clone()), Refusal::Conflict { .. }));
     let lost = r.nodes[1].0;
-    let coordinator = r.f.coordinator(0);
-    let proposed = r.f.act(&coordinator, Command::Propose { action: Action::ReplaceVoter { lost } });
+    let coordinator = r.federation.coordinator(0);
+    let proposed = r.federation.act(&coordinator, Command::Propose { action: Action::ReplaceVoter { lost } });
     let Accepted::Waiting { subject, .. } = proposed else { panic!("{proposed:?}") };
-    let coordinator = r.f.coordinator(1);
-    r.f.act(&coordinator, Command::Approve { subject });
+    let coordinator = r.federation.coordinator(1);
+    r.federation.act(&coordinator, Command::Approve { subject });
     r.accepted(activate);
 }
 
 /// Admits a site whose issuing CA is part of an authority's PKI, so that the CA itself is the anchor. Also returns its
 /// operator's key.
 fn below_an_authority(r: &mut Replacing) -> (Ca, Signer) {
-    let operator = r.f.organisation("land");
-    let invitation = r.f.invitation("west", "land");
-    let ca = Ca::own(ca_params("issuing west", Some(0), 2040), r.f.ring.p384());
-    let node = r.f.ring.p256();
+    let operator = r.federation.organisation("land");
+    let invitation = r.federation.invitation("west", "land");
+    let ca = Ca::own(ca_params("issuing west", Some(0), 2040), r.federation.ring.p384());
+    let node = r.federation.ring.p256();
     let request = AdmissionRequest {
         site: name("west"),
         organisation: name("land"),
         land: name("DE-NW"),
         anchors: vec![ca.der.clone()],
         issuing_certificate: ca.der.clone(),
-        sealing_key: r.f.ring.p384().key,
+        sealing_key: r.federation.ring.p384().key,
         node_key: node.key.clone(),
         addresses: vec![],
     };
-    let federation = r.f.state.federation().value.id;
+    let federation = r.federation.state.federation().value.id;
     let proofs = proofs(&federation, &invitation.id, &request, &node, &ca.signer);
-    let statement = r.f.statement(&invitation, Command::RequestAdmission { request, proofs });
+    let statement = r.federation.statement(&invitation, Command::RequestAdmission { request, proofs });
     let envelope = signed(&invitation, statement.to_payload());
-    r.f.apply(&envelope);
+    r.federation.apply(&envelope);
     for number in 0..2 {
-        let coordinator = r.f.coordinator(number);
-        r.f.act(&coordinator, Command::Approve { subject: envelope.payload_hash() });
+        let coordinator = r.federation.coordinator(number);
+        r.federation.act(&coordinator, Command::Approve { subject: envelope.payload_hash() });
     }
-    let id = r.f.state.nodes().find(|node| node.value.site.as_str() == "west").unwrap().value.id;
+    let id = r.federation.state.nodes().find(|node| node.value.site.as_str() == "west").unwrap().value.id;
     r.nodes[1] = (id, node);
     (ca, operator)
 }
@@ -291,22 +295,23 @@ fn anchor_of_an_authoritys_pki_can_be_replaced() {
     let sued = r.nodes[1].clone();
     let (old, operator) = below_an_authority(&mut r);
     let west: SiteName = name("west");
-    let next = Ca::own(ca_params("issuing west 2", Some(0), 2040), r.f.ring.p384());
-    let binding = authority_binding(&r.f.state.federation().value.id, &west, &next.der);
+    let next = Ca::own(ca_params("issuing west 2", Some(0), 2040), r.federation.ring.p384());
+    let binding = authority_binding(&r.federation.state.federation().value.id, &west, &next.der);
     let voucher = |old: &Signer, new: &Signer| Voucher::Authority {
         endorsement: Der(old.sign(&binding)),
         proof: Der(new.sign(&binding)),
     };
     // The site alone cannot replace it, because there is no root above the new CA.
     let prepare = AuthorityStep::Prepare { certificate: next.der.clone(), proof: Der(next.signer.sign(&binding)) };
-    let refusal = r.f.refused(&operator, Command::RotateAuthority { site: west.clone(), step: prepare });
+    let refusal = r.federation.refused(&operator, Command::RotateAuthority { site: west.clone(), step: prepare });
     assert!(matches!(refusal, Refusal::Invalid { .. }), "{refusal:?}");
-    let thief = r.f.ring.p384();
+    let thief = r.federation.ring.p384();
     for (old, new) in [(&thief, &next.signer), (&old.signer, &thief)] {
         assert!(matches!(r.not_agreed("west", &next.der, &voucher(old, new)), Refusal::BadProof { .. }));
     }
     r.agree("west", &next.der, &voucher(&old.signer, &next.signer));
-    let step = |r: &mut Replacing, step| r.f.try_to(&operator, Command::RotateAuthority { site: west.clone(), step });
+    let step =
+        |r: &mut Replacing, step| r.federation.try_to(&operator, Command::RotateAuthority { site: west.clone(), step });
     let activate = AuthorityStep::Activate { key: next.signer.id };
     assert!(matches!(step(&mut r, activate.clone()), Outcome::Refused(Refusal::Conflict { .. })));
     r.confirm(0, "west", next.signer.id);

@@ -9,42 +9,45 @@ use verbund_model::resource::{
 use verbund_model::view::{Change, Kind};
 use verbund_model::{Command, Outcome};
 
-use crate::country::{Country, apply, ended, spec, unreachable};
 use crate::federation::Federation;
 use crate::market::Market;
+use crate::scenario::{Scenario, apply, ended, spec, unreachable};
 use crate::support::build::{document, entry, name, signed};
 
-/// Returns a country with at least one resource of every kind.
-fn of_everything() -> Country {
-    let mut country = Country::new();
+/// Returns a scenario with at least one resource of every kind.
+fn of_everything() -> Scenario {
+    let mut scenario = Scenario::new();
     let set = verbund_model::resource::Action::SetPolicy { name: name("regel"), document: document("{}") };
-    let coordinator = country.f.coordinator(2);
-    country.f.act(&coordinator, Command::Propose { action: set });
+    let coordinator = scenario.federation.coordinator(2);
+    scenario.federation.act(&coordinator, Command::Propose { action: set });
     let command = Command::ApplyCatalogueEntry {
         name: name("dienst"),
         organisation: name("b"),
         schema_version: 3,
         document: document(r#"{"titel":"Wärme"}"#),
     };
-    let chef = country.chefs[1].clone();
-    country.f.act(&chef, command);
-    let ada = country.ada();
+    let chef = scenario.chefs[1].clone();
+    scenario.federation.act(&chef, command);
+    let ada = scenario.ada();
     let mut wanted = spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
     wanted.requirements.sites = [name("nord")].into();
-    country.f.act(&ada, apply("w", wanted));
+    scenario.federation.act(&ada, apply("w", wanted));
     let evidence = Evidence {
         name: name("c5-nord"),
         subject: EvidenceSubject::Site(name("nord")),
         kind: EvidenceKind::C5,
         issuer: "Prüfer".to_owned(),
         document: verbund_model::Hash([1; 32]),
-        valid_until: country.f.clock + 1_000_000,
+        valid_until: scenario.federation.clock + 1_000_000,
     };
-    country.f.act(&ada, Command::ApplyEvidence { evidence });
+    scenario.federation.act(&ada, Command::ApplyEvidence { evidence });
     let veto = LicenceVeto { site: name("nord"), workload: name("w"), reason: "Lizenz".to_owned() };
-    country.f.act(&ada, Command::SetLicenceVeto { veto });
-    let (rule, reason, until) = ("georedundancy".to_owned(), "Übergang".to_owned(), country.f.clock + 1_000_000);
-    country.f.act(&ada, Command::RequestException { name: name("nah"), rule, workload: name("w"), reason, until });
+    scenario.federation.act(&ada, Command::SetLicenceVeto { veto });
+    let (rule, reason, until) =
+        ("georedundancy".to_owned(), "Übergang".to_owned(), scenario.federation.clock + 1_000_000);
+    scenario
+        .federation
+        .act(&ada, Command::RequestException { name: name("nah"), rule, workload: name("w"), reason, until });
     let Command::ApplyWorkload { spec: with_customer, .. } =
         apply("v", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None))
     else {
@@ -59,51 +62,55 @@ fn of_everything() -> Country {
         expect: None,
         emergency: None,
     };
-    country.f.act(&ada, command);
+    scenario.federation.act(&ada, command);
     let consent = Consent { customer: name("kost"), workload: name("v"), sites: [].into() };
-    country.f.act(&ada, Command::GiveConsent { consent });
-    country.find(&ended("c-nord", 1));
-    country.find(&unreachable("site-c", 0));
-    crate::exclusions::exclude_unknown_site(&mut country);
-    crate::secrets::seal_one(&mut country);
-    country.f.act(&ada, crate::findings::report("zugang", "nord", None));
+    scenario.federation.act(&ada, Command::GiveConsent { consent });
+    scenario.find(&ended("c-nord", 1));
+    scenario.find(&unreachable("site-c", 0));
+    crate::exclusions::exclude_unknown_site(&mut scenario);
+    crate::secrets::seal_one(&mut scenario);
+    scenario.federation.act(&ada, crate::findings::report("zugang", "nord", None));
     for number in 0..3 {
-        let node = country.node(number);
-        country.f.act(&node, crate::crypto::everything());
+        let node = scenario.node(number);
+        scenario.federation.act(&node, crate::crypto::everything());
     }
     let set = crate::crypto::set(&crate::crypto::hybrid_only(2), &[]);
-    let (first, second) = (country.f.coordinator(0), country.f.coordinator(1));
-    let verbund_model::Accepted::Waiting { subject, .. } = country.f.act(&first, set) else { unreachable!() };
-    country.f.act(&second, Command::Approve { subject });
-    country.f.switch_all_on();
-    crate::names::name_one(&mut country);
-    let primary = crate::databases::start(&mut country, "d", crate::databases::with_data());
+    let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
+    let verbund_model::Accepted::Waiting { subject, .. } = scenario.federation.act(&first, set) else { unreachable!() };
+    scenario.federation.act(&second, Command::Approve { subject });
+    scenario.federation.switch_all_on();
+    crate::names::name_one(&mut scenario);
+    let primary = crate::databases::start(&mut scenario, "d", crate::databases::with_data());
     let report = DatabaseReport::Measured(Measurement::Settings { skips_standby: true, has_own_wal_size: false });
-    country.f.act(
-        &country.agent(&primary),
+    scenario.federation.act(
+        &scenario.agent(&primary),
         Command::ReportDatabase { cluster: name(&primary), workload: name("d"), report },
     );
     let (organisation, contact) = (name("kost"), Some("Leitstelle".to_owned()));
-    country.f.act(&ada, Command::UpdateOrganisation { organisation, display_name: None, contact });
-    country.f.act(&first, Command::ReviewEvidence { name: name("c5-nord"), accepted: true, reason: String::new() });
-    country.f.act(&first, crate::tasks::apply(&crate::tasks::task(&country, Some("kost"))));
-    country.f.act(&first, crate::suspensions::apply(&crate::suspensions::suspension("alarm", &[], &["site-b"], None)));
-    country.f.act(&ada, crate::absences::accepting(&country, 0, 10));
-    country.f.act(&first, crate::reasons::named(first.id, "Leitstelle"));
-    country.f.act(&first, crate::sealing::register(&first, second.key.clone()));
-    country.f.act(&first, crate::sealing::apply(crate::sealing::signature(&country, &first, 1)));
-    let mut market = Market::on(country);
+    scenario.federation.act(&ada, Command::UpdateOrganisation { organisation, display_name: None, contact });
+    scenario
+        .federation
+        .act(&first, Command::ReviewEvidence { name: name("c5-nord"), accepted: true, reason: String::new() });
+    scenario.federation.act(&first, crate::tasks::apply(&crate::tasks::task(&scenario, Some("kost"))));
+    scenario
+        .federation
+        .act(&first, crate::suspensions::apply(&crate::suspensions::suspension("alarm", &[], &["site-b"], None)));
+    scenario.federation.act(&ada, crate::absences::accepting(&scenario, 0, 10));
+    scenario.federation.act(&first, crate::reasons::named(first.id, "Leitstelle"));
+    scenario.federation.act(&first, crate::sealing::register(&first, second.key.clone()));
+    scenario.federation.act(&first, crate::sealing::apply(crate::sealing::signature(&scenario, &first, 1)));
+    let mut market = Market::on(scenario);
     market.step(market.placing("s", &[]));
     market.step(OrderStep::SetAccess { access: market.sealed(&["kost", "b"]) });
     market.step(OrderStep::Provided {});
     market.provide(Command::DeleteCatalogueEntry { name: name("postgresql") });
-    crate::appointments::appoint_one(&mut market.country.f);
-    market.country
+    crate::appointments::appoint_one(&mut market.scenario.federation);
+    market.scenario
 }
 
 #[test]
 fn every_kind_is_listed_and_found_by_its_name() {
-    let federation = of_everything().f;
+    let federation = of_everything().federation;
     for kind in Kind::ALL {
         let all = federation.state.list(*kind, None, usize::MAX);
         assert!(!all.is_empty(), "{kind}");
@@ -184,7 +191,7 @@ fn events_list_the_changes_in_order() {
 
 #[test]
 fn spec_contains_the_submitted_fields() {
-    let state = of_everything().f.state;
+    let state = of_everything().federation.state;
     let workload = state.get(Kind::Workload, "w").unwrap();
     assert_eq!(workload.spec["mode"], json!({"exclusive": {"fence": "guard"}}));
     assert_eq!((&workload.spec["organisation"], &workload.status["deleting"]), (&json!("kost"), &json!(false)));

@@ -13,7 +13,7 @@ use verbund_store::{StoreFailure, Table, Tables};
 const HEADS: Table<SignedHead> = Table::new("heads", 1);
 
 #[derive(Debug, Default)]
-struct Known {
+struct NewestHeads {
     heads: BTreeMap<NodeId, SignedHead>,
     /// The nodes whose newest head is not on disk yet.
     changed: BTreeSet<NodeId>,
@@ -25,7 +25,7 @@ pub(super) struct Witness {
     tables: Tables,
     /// The minimum time between two writes.
     interval: Duration,
-    known: Mutex<Known>,
+    newest: Mutex<NewestHeads>,
 }
 
 impl Witness {
@@ -34,43 +34,43 @@ impl Witness {
         let rows = tables.rows(&HEADS)?.unwrap_or_default();
         let heads = rows.into_iter().filter_map(|row| row.value.ok()).filter(|head| head.generation == generation);
         let heads = heads.map(|head| (head.node, head)).collect();
-        Ok(Self { tables, interval, known: Mutex::new(Known { heads, ..Known::default() }) })
+        Ok(Self { tables, interval, newest: Mutex::new(NewestHeads { heads, ..NewestHeads::default() }) })
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    fn newest(&self) -> MutexGuard<'_, NewestHeads> {
+        self.newest.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Adds a verified head.
     pub(super) fn note(&self, head: &SignedHead) {
-        let mut known = self.known();
-        if known.heads.get(&head.node).is_none_or(|newest| newest.head.index < head.head.index) {
-            known.heads.insert(head.node, head.clone());
-            known.changed.insert(head.node);
+        let mut newest = self.newest();
+        if newest.heads.get(&head.node).is_none_or(|newest| newest.head.index < head.head.index) {
+            newest.heads.insert(head.node, head.clone());
+            newest.changed.insert(head.node);
         }
     }
 
     /// Returns a node's newest head.
     pub(super) fn of(&self, node: NodeId) -> Option<SignedHead> {
-        self.known().heads.get(&node).cloned()
+        self.newest().heads.get(&node).cloned()
     }
 
     /// Returns the index of each node's newest head.
     pub(super) fn indexes(&self) -> BTreeMap<NodeId, u64> {
-        self.known().heads.iter().map(|(node, head)| (*node, head.head.index)).collect()
+        self.newest().heads.iter().map(|(node, head)| (*node, head.head.index)).collect()
     }
 
     /// Writes the new heads, if the last write was long enough ago or `at_once` is set. Blocks on the disk.
     pub(super) fn keep(&self, at_once: bool) {
         let heads: Vec<(String, SignedHead)> = {
-            let mut known = self.known();
-            let due = at_once || known.written.is_none_or(|at| at.elapsed() >= self.interval);
-            if known.changed.is_empty() || !due {
+            let mut newest = self.newest();
+            let due = at_once || newest.written.is_none_or(|at| at.elapsed() >= self.interval);
+            if newest.changed.is_empty() || !due {
                 return;
             }
-            known.written = Some(Instant::now());
-            let changed = std::mem::take(&mut known.changed);
-            changed.iter().filter_map(|node| Some((node.0.to_string(), known.heads.get(node)?.clone()))).collect()
+            newest.written = Some(Instant::now());
+            let changed = std::mem::take(&mut newest.changed);
+            changed.iter().filter_map(|node| Some((node.0.to_string(), newest.heads.get(node)?.clone()))).collect()
         };
         // A store that cannot write ends the process.
         if let Err(error) = self.tables.write(&HEADS, heads.iter().map(|(node, head)| (&node[..], Some(head)))) {

@@ -34,7 +34,7 @@ pub(crate) enum NotFound {
     #[error("the verdict is about presence {asked} of site {site}, which is not the current one")]
     NotCurrent {
         site: SiteName,
-        /// The number that the finding names. It rises each time the site is lost or returns.
+        /// The presence number in the verdict. It rises each time the site is lost or returns.
         asked: u64,
     },
     #[error("cannot sign with the node's key: {0}")]

@@ -142,19 +142,19 @@ impl Rounds {
         let ask = |voter: NodeId| async move { (voter, self.find_at(voter, finding).await) };
         let mut asked: FuturesUnordered<_> = self.voters().into_iter().map(ask).collect();
         let mut found = VoterStatements::default();
-        let mut patience = ANSWER_TIMEOUT;
+        let mut timeout = ANSWER_TIMEOUT;
         // `find_at` limits the time for each answer. This limits the time between two answers.
-        while let Ok(Some((voter, said))) = tokio::time::timeout(patience, asked.next()).await {
+        while let Ok(Some((voter, said))) = tokio::time::timeout(timeout, asked.next()).await {
             match said.and_then(|statement| self.check(finding, statement)) {
                 Ok(statement) => {
                     found.statements.push(statement);
                     if self.local.published.state().counted(finding, &found.statements).is_some() {
-                        patience = GRACE;
+                        timeout = GRACE;
                     }
                 }
                 Err(why) => {
                     found.without.push((voter, why));
-                    patience = patience.min(AFTER_REFUSAL);
+                    timeout = timeout.min(AFTER_REFUSAL);
                 }
             }
         }

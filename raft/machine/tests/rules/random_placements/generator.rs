@@ -15,7 +15,7 @@ use verbund_model::resource::{
 };
 use verbund_model::{ClusterName, Command, Hash, KeyId, SecretName, SiteName, WorkloadName};
 
-use crate::country::{Country, cluster_spec, observation, spec};
+use crate::scenario::{Scenario, cluster_spec, observation, spec};
 use crate::support::build::{START, name};
 use crate::support::keys::{Keyring, Signer};
 use crate::support::random::Random;
@@ -57,56 +57,59 @@ fn copies(state: &State) -> impl Iterator<Item = (WorkloadName, PlacedCopy)> {
 }
 
 impl Generator {
-    /// Prepares the country with workloads that fit nowhere and some that do.
-    pub fn new(seed: u64, country: &mut Country) -> Self {
-        let signers = country.agents.values().map(|agent| (agent.id, agent.clone())).collect();
+    /// Prepares the scenario with workloads that fit nowhere and some that do.
+    pub fn new(seed: u64, scenario: &mut Scenario) -> Self {
+        let signers = scenario.agents.values().map(|agent| (agent.id, agent.clone())).collect();
         let (calls, exclusion, resume, directives) = (0, 1_600, None, Vec::new());
         let (random, ring) = (Random::new(seed), Keyring::new(seed | 1 << 45));
         let mut generator = Self { random, ring, counter: 0, signers, calls, exclusion, resume, directives };
-        let ada = country.ada();
+        let ada = scenario.ada();
         for number in 0..HOPELESS {
             let mut wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
             wanted.requirements.labels.insert("never".to_owned(), "there".to_owned());
-            country.f.act(&ada, crate::country::apply(&format!("h-{number}"), wanted));
+            scenario.federation.act(&ada, crate::scenario::apply(&format!("h-{number}"), wanted));
         }
         for number in 0..8 {
             let maintenance = Maintenance::default();
             let wanted = WorkloadSpec { stop_budget: 500, maintenance, ..generator.spec() };
-            country.f.act(&ada, crate::country::apply(&format!("w-{number}"), wanted));
+            scenario.federation.act(&ada, crate::scenario::apply(&format!("w-{number}"), wanted));
         }
         generator
     }
 
     /// Returns the next command and its author.
-    pub fn next(&mut self, country: &Country) -> (Signer, Command) {
+    pub fn next(&mut self, scenario: &Scenario) -> (Signer, Command) {
         self.calls += 1;
-        let coordinator = country.f.coordinator(self.random.below(3));
+        let coordinator = scenario.federation.coordinator(self.random.below(3));
         if self.calls == self.exclusion {
             let site = *self.random.pick(&SITES[1..]).unwrap();
-            let order = country.f.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
-            return (coordinator, self.directive(country, order));
+            let order = scenario.federation.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
+            return (coordinator, self.directive(scenario, order));
         }
         if let Some((_, name)) = self.resume.take_if(|(at, _)| *at <= self.calls) {
             return (coordinator, Command::ResumeSite { name });
         }
         loop {
-            if let Some((author, command)) = self.try_next(country) {
-                if country.f.state.key(&author.id).unwrap().value.revoked && !country.f.has_session(&author.id) {
+            if let Some((author, command)) = self.try_next(scenario) {
+                if scenario.federation.state.key(&author.id).unwrap().value.revoked
+                    && !scenario.federation.has_session(&author.id)
+                {
                     continue;
                 }
                 if !self.random.chance(4) {
                     return (author, command);
                 }
                 // Another author submits the command.
-                let others = [country.ada(), country.chefs[1].clone(), country.node(0), country.f.coordinator(2)];
+                let others =
+                    [scenario.ada(), scenario.chefs[1].clone(), scenario.node(0), scenario.federation.coordinator(2)];
                 return (self.random.pick(&others).unwrap().clone(), command);
             }
         }
     }
 
     /// Returns the next directive with this order.
-    fn directive(&mut self, country: &Country, order: Order) -> Command {
-        let state = &country.f.state;
+    fn directive(&mut self, scenario: &Scenario, order: Order) -> Command {
+        let state = &scenario.federation.state;
         let federation = &state.federation().value;
         // A directive is only recorded if its author was allowed to submit it.
         let mut recorded = self.directives.iter().rev().filter(|(_, hash, _)| state.directive(hash).is_some());
@@ -119,14 +122,14 @@ impl Generator {
             number,
             predecessor,
             coordinator_set_version: federation.coordinators.version,
-            issued: country.f.clock,
+            issued: scenario.federation.clock,
             order,
             accept_quorum_loss: false,
         };
         let payload = directive.to_payload();
         let message = Directive::message(&payload);
         let sign = |signer: Signer| DirectiveSignature { key: signer.id, signature: Der(signer.sign(&message)) };
-        let signatures = [0, 2].map(|number| sign(country.f.coordinator(number))).into();
+        let signatures = [0, 2].map(|number| sign(scenario.federation.coordinator(number))).into();
         let signed = SignedDirective { payload: Der(payload), signatures };
         self.directives.push((number, sha256(&signed.payload.0), signed.clone()));
         Command::RecordDirective { directive: signed }
@@ -158,10 +161,10 @@ impl Generator {
     }
 
     /// Returns the operator of a cluster's site.
-    fn chef(country: &Country, cluster: &ClusterName) -> Signer {
-        let site = country.f.state.cluster(cluster).map(|cluster| cluster.value.site.as_str());
+    fn chef(scenario: &Scenario, cluster: &ClusterName) -> Signer {
+        let site = scenario.federation.state.cluster(cluster).map(|cluster| cluster.value.site.as_str());
         let number = SITES.iter().position(|known| Some(*known) == site).unwrap_or(0);
-        country.chefs[number].clone()
+        scenario.chefs[number].clone()
     }
 
     pub fn agent(&self, state: &State, cluster: &ClusterName) -> Option<Signer> {
@@ -243,8 +246,8 @@ impl Generator {
     }
 
     /// Mostly, the author operates a site that can open the secret.
-    fn reseal_secret(&mut self, country: &Country) -> Option<(Signer, Command)> {
-        let state = &country.f.state;
+    fn reseal_secret(&mut self, scenario: &Scenario) -> Option<(Signer, Command)> {
+        let state = &scenario.federation.state;
         let all: Vec<_> = state.secrets().collect();
         let secret = self.random.pick(&all)?.value.clone();
         let opens = |number: &usize| secret.sealed.recipients.contains_key(&name::<SiteName>(SITES[*number]));
@@ -253,7 +256,7 @@ impl Generator {
         let recipients = self.recipients(state);
         let (workload, name, site) = (secret.workload, secret.name, name(SITES[number]));
         let command = Command::ResealSecret { site, workload, name, revision, recipients };
-        Some((country.chefs[number].clone(), command))
+        Some((scenario.chefs[number].clone(), command))
     }
 
     /// Returns a copy with this role, and its workload.
@@ -295,12 +298,12 @@ impl Generator {
     /// Returns a reason for an emergency. Mostly does so only if one is needed.
     fn emergency(
         &mut self,
-        country: &Country,
+        scenario: &Scenario,
         workload: &WorkloadName,
         cause: Cause,
         to: Option<ClusterName>,
     ) -> Option<String> {
-        let dry = country.f.state.move_dry_run(workload, cause, to, country.f.clock);
+        let dry = scenario.federation.state.move_dry_run(workload, cause, to, scenario.federation.clock);
         let closed = dry.is_ok_and(|dry| dry.closed.is_some());
         let urgent = self.random.chance(if closed { 70 } else { 4 });
         urgent.then(|| self.text())
@@ -310,12 +313,12 @@ impl Generator {
         if self.random.chance(5) { String::new() } else { "weil es so ist".to_owned() }
     }
 
-    fn try_next(&mut self, country: &Country) -> Option<(Signer, Command)> {
-        let (ada, state) = (country.ada(), &country.f.state);
-        let node = country.node(self.random.below(3));
+    fn try_next(&mut self, scenario: &Scenario) -> Option<(Signer, Command)> {
+        let (ada, state) = (scenario.ada(), &scenario.federation.state);
+        let node = scenario.node(self.random.below(3));
         Some(match self.random.below(188) {
             167..=172 => (ada, self.apply_secret(state)),
-            175..=181 => self.reseal_secret(country)?,
+            175..=181 => self.reseal_secret(scenario)?,
             182..=187 => {
                 let secrets: Vec<_> = state.secrets().map(|secret| &secret.value).collect();
                 let SealedSecret { workload, name: secret, .. } = (*self.random.pick(&secrets)?).clone();
@@ -329,12 +332,12 @@ impl Generator {
                 if self.random.chance(5) {
                     facts.coordinates.latitude = 91_000_000;
                 }
-                (country.chefs[number].clone(), Command::SetSiteFacts { site, facts })
+                (scenario.chefs[number].clone(), Command::SetSiteFacts { site, facts })
             }
-            3..=7 => self.apply_cluster(country)?,
+            3..=7 => self.apply_cluster(scenario)?,
             8..=10 => {
                 let name = self.any_cluster(state);
-                let chef = Self::chef(country, &name);
+                let chef = Self::chef(scenario, &name);
                 // Clusters are mostly open. Otherwise, nothing could be placed.
                 (chef, Command::CordonCluster { name, cordoned: self.random.chance(25) })
             }
@@ -344,58 +347,58 @@ impl Generator {
                 // Mostly removes extra clusters, because nothing can be placed without the main ones.
                 let main = self.random.chance(10) && names.len() > 4;
                 let name = if main { self.main_cluster() } else { self.random.pick(&extra)?.clone() };
-                (Self::chef(country, &name), Command::RemoveCluster { name })
+                (Self::chef(scenario, &name), Command::RemoveCluster { name })
             }
-            14..=17 => self.apply_evidence(country),
+            14..=17 => self.apply_evidence(scenario),
             18..=20 => {
                 let names: Vec<_> = state.evidence().map(|evidence| evidence.value.name.clone()).collect();
                 let nothing = self.random.chance(5);
                 let name = if nothing { name("nichts") } else { self.random.pick(&names)?.clone() };
                 let site = state.evidence_named(&name).map(|evidence| evidence.value.subject.clone());
                 let number = SITES.iter().position(|s| site == Some(EvidenceSubject::Site(SiteName::new(*s).unwrap())));
-                (country.chefs[number.unwrap_or(0)].clone(), Command::DeleteEvidence { name })
+                (scenario.chefs[number.unwrap_or(0)].clone(), Command::DeleteEvidence { name })
             }
             21..=23 => {
                 let (number, site) = self.site();
                 let veto = LicenceVeto { site, workload: self.workload(state), reason: "Lizenz".to_owned() };
-                (country.chefs[number].clone(), Command::SetLicenceVeto { veto })
+                (scenario.chefs[number].clone(), Command::SetLicenceVeto { veto })
             }
             24..=27 => {
                 let vetoes: Vec<_> = state.licence_vetoes().map(|veto| &veto.value).collect();
                 let LicenceVeto { site, workload, .. } = (*self.random.pick(&vetoes)?).clone();
                 let number = SITES.iter().position(|known| *known == site.as_str())?;
-                (country.chefs[number].clone(), Command::LiftLicenceVeto { site, workload })
+                (scenario.chefs[number].clone(), Command::LiftLicenceVeto { site, workload })
             }
             28..=31 => {
                 let (workload, copy) = self.copy(state, CopyRole::Stopping)?;
                 let epoch = self.epoch(copy.epoch);
-                let chef = Self::chef(country, &copy.cluster);
+                let chef = Self::chef(scenario, &copy.cluster);
                 (chef, Command::ConfirmFence { workload, cluster: copy.cluster, epoch })
             }
-            32..=41 => self.apply_workload(country),
+            32..=41 => self.apply_workload(scenario),
             42..=45 => (ada, Command::DeleteWorkload { name: self.workload(state) }),
             46..=51 => {
                 let accept_loss = self.random.chance(85);
-                let (workload, to) = self.movable(country, &Cause::Failover);
+                let (workload, to) = self.movable(scenario, &Cause::Failover);
                 (ada, Command::Failover { workload, to, accept_loss })
             }
             52..=57 => {
-                let (workload, to) = self.movable(country, &Cause::Relocate);
-                let emergency = self.emergency(country, &workload, Cause::Relocate, to.clone());
+                let (workload, to) = self.movable(scenario, &Cause::Relocate);
+                let emergency = self.emergency(scenario, &workload, Cause::Relocate, to.clone());
                 (ada, Command::Relocate { workload, to: to?, emergency })
             }
             58..=63 => {
-                let (workload, _) = self.movable(country, &Cause::Failback);
-                let emergency = self.emergency(country, &workload, Cause::Failback, None);
+                let (workload, _) = self.movable(scenario, &Cause::Failback);
+                let emergency = self.emergency(scenario, &workload, Cause::Failback, None);
                 (ada, Command::Failback { workload, emergency })
             }
             64..=69 | 173..=174 => {
-                let (workload, _) = self.movable(country, &Cause::Drill);
-                let emergency = self.emergency(country, &workload, Cause::Drill, None);
+                let (workload, _) = self.movable(scenario, &Cause::Drill);
+                let emergency = self.emergency(scenario, &workload, Cause::Drill, None);
                 (ada, Command::StartDrill { workload, emergency })
             }
             70..=72 => {
-                let until = country.f.clock + 1 + self.random.next() % 100_000;
+                let until = scenario.federation.clock + 1 + self.random.next() % 100_000;
                 let until = if self.random.chance(5) { 1 } else { until };
                 let (workload, reason) = (self.workload(state), self.text());
                 let first = state.exceptions().next().filter(|_| self.random.chance(5));
@@ -406,7 +409,7 @@ impl Generator {
             73..=75 => {
                 let names: Vec<_> =
                     state.exceptions().rev().take(3).map(|exception| exception.value.name.clone()).collect();
-                let coordinator = country.f.coordinator(self.random.below(3));
+                let coordinator = scenario.federation.coordinator(self.random.below(3));
                 (coordinator, Command::ApproveException { name: self.random.pick(&names)?.clone() })
             }
             76..=78 => {
@@ -436,8 +439,8 @@ impl Generator {
                 let names: Vec<_> = state.consents().map(|consent| consent.value.workload.clone()).collect();
                 (ada, Command::WithdrawConsent { workload: self.random.pick(&names)?.clone() })
             }
-            89..=95 => (node, self.verdict(country)?),
-            96..=99 => (node, self.open_lease(country)),
+            89..=95 => (node, self.verdict(scenario)?),
+            96..=99 => (node, self.open_lease(scenario)),
             100..=102 => {
                 let pending = state.verdicts().map(|verdict| &verdict.value).filter(|one| !one.remaining.is_empty());
                 let pending: Vec<u64> = pending.map(|verdict| verdict.index).collect();
@@ -448,7 +451,7 @@ impl Generator {
             103..=108 | 138..=141 => {
                 // Mostly picks a workload with due work: it lacks something, or its place breaks a rule.
                 let live = live(state).map(|workload| &workload.value.name);
-                let due: Vec<_> = live.filter(|name| state.is_due(name, country.f.clock)).cloned().collect();
+                let due: Vec<_> = live.filter(|name| state.is_due(name, scenario.federation.clock)).cloned().collect();
                 let any = self.random.chance(30);
                 let workload = if any { self.workload(state) } else { self.random.pick(&due)?.clone() };
                 (node, Command::Replan { workload })
@@ -463,7 +466,7 @@ impl Generator {
                 (agent, Command::Observe { cluster, observation })
             }
             114..=119 => self.report(state)?,
-            126..=130 => (node, self.open_lease(country)),
+            126..=130 => (node, self.open_lease(scenario)),
             131..=133 => {
                 let names: Vec<_> = state.consents().map(|consent| consent.value.workload.clone()).collect();
                 (ada, Command::WithdrawConsent { workload: self.random.pick(&names)?.clone() })
@@ -473,11 +476,11 @@ impl Generator {
                 let lost: Vec<_> = state.presences().filter(|presence| presence.value.lost).collect();
                 let presence = &self.random.pick(&lost)?.value;
                 let finding = VoterFinding::Returned { site: presence.site.clone(), presence: presence.number };
-                (node, country.verdict(&finding, &[0, 1]))
+                (node, scenario.verdict(&finding, &[0, 1]))
             }
             145..=148 => {
                 let (_, site) = self.site();
-                let coordinator = country.f.coordinator(self.random.below(3));
+                let coordinator = scenario.federation.coordinator(self.random.below(3));
                 // Now and then resumes a site that is not suspended, or suspends one for a while.
                 if self.random.chance(25) {
                     (coordinator, Command::ResumeSite { name: site })
@@ -488,14 +491,14 @@ impl Generator {
             }
             149..=151 => {
                 // Sends an earlier directive again, or a new one about an unknown site.
-                let author = if self.random.chance(50) { node } else { country.f.coordinator(1) };
+                let author = if self.random.chance(50) { node } else { scenario.federation.coordinator(1) };
                 if self.random.chance(60) && !self.directives.is_empty() {
                     let (_, _, signed) = self.random.pick(&self.directives)?.clone();
                     (author, Command::RecordDirective { directive: signed })
                 } else {
                     let (site, reason) = (name(&self.fresh("geist")), "nie dagewesen".to_owned());
                     let order = Order::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason };
-                    (author, self.directive(country, order))
+                    (author, self.directive(scenario, order))
                 }
             }
             152..=154 => {
@@ -506,7 +509,7 @@ impl Generator {
                     return None;
                 }
                 let (cluster, epoch) = (copy.cluster, copy.epoch);
-                (country.f.coordinator(0), Command::ConfirmFence { workload, cluster, epoch })
+                (scenario.federation.coordinator(0), Command::ConfirmFence { workload, cluster, epoch })
             }
             142..=144 => {
                 let cluster = self.any_cluster(state);
@@ -518,7 +521,7 @@ impl Generator {
             155..=157 => {
                 let (number, site) = self.site();
                 let maintenance = self.maintenance(15);
-                (country.chefs[number].clone(), Command::SetSiteMaintenance { site, maintenance })
+                (scenario.chefs[number].clone(), Command::SetSiteMaintenance { site, maintenance })
             }
             158..=160 => {
                 let organisation = name(if self.random.chance(3) { "nirgends" } else { "kost" });
@@ -541,8 +544,8 @@ impl Generator {
     }
 
     /// Returns a workload that can be moved, and its destination. Now and then, returns any workload.
-    fn movable(&mut self, country: &Country, cause: &Cause) -> (WorkloadName, Option<ClusterName>) {
-        let state = &country.f.state;
+    fn movable(&mut self, scenario: &Scenario, cause: &Cause) -> (WorkloadName, Option<ClusterName>) {
+        let state = &scenario.federation.state;
         let mut last = (self.workload(state), Some(self.main_cluster()));
         if self.random.chance(15) {
             return last;
@@ -550,7 +553,7 @@ impl Generator {
         for _ in 0..12 {
             let asked = matches!(cause, Cause::Relocate | Cause::Failover);
             last = (self.workload(state), asked.then(|| self.main_cluster()));
-            let dry = state.move_dry_run(&last.0, cause.clone(), last.1.clone(), country.f.clock);
+            let dry = state.move_dry_run(&last.0, cause.clone(), last.1.clone(), scenario.federation.clock);
             if dry.is_ok_and(|dry| dry.plan.changed) {
                 break;
             }
@@ -568,18 +571,18 @@ impl Generator {
         self.random.pick(&all).filter(|_| !nowhere).cloned().unwrap_or_else(|| name("nirgends"))
     }
 
-    fn apply_cluster(&mut self, country: &Country) -> Option<(Signer, Command)> {
-        let state = &country.f.state;
+    fn apply_cluster(&mut self, scenario: &Scenario) -> Option<(Signer, Command)> {
+        let state = &scenario.federation.state;
         let fresh = state.clusters().count() < 9 && self.random.chance(60);
         if fresh {
             let (number, site) = self.site();
             let again = self.random.chance(10);
-            let agent_key = if again { country.ada().key } else { self.new_key().key };
+            let agent_key = if again { scenario.ada().key } else { self.new_key().key };
             let name = name(&format!("x-{}", self.random.below(12)));
             let site = state.cluster(&name).map_or(site, |cluster| cluster.value.site.clone());
             let number = SITES.iter().position(|known| *known == site.as_str()).unwrap_or(number);
             return Some((
-                country.chefs[number].clone(),
+                scenario.chefs[number].clone(),
                 Command::ApplyCluster { name, site, spec: cluster_spec(), agent_key },
             ));
         }
@@ -597,16 +600,16 @@ impl Generator {
         let agent_key = if self.random.chance(20) { self.new_key().key } else { kept };
         let site = if self.random.chance(4) { self.site().1 } else { old.site.clone() };
         let number = SITES.iter().position(|known| *known == site.as_str())?;
-        Some((country.chefs[number].clone(), Command::ApplyCluster { name, site, spec, agent_key }))
+        Some((scenario.chefs[number].clone(), Command::ApplyCluster { name, site, spec, agent_key }))
     }
 
-    fn apply_evidence(&mut self, country: &Country) -> (Signer, Command) {
+    fn apply_evidence(&mut self, scenario: &Scenario) -> (Signer, Command) {
         let (number, site) = self.site();
         let of_cluster = self.random.chance(20);
         let subject =
             if of_cluster { EvidenceSubject::Cluster(name(&format!("c-{site}"))) } else { EvidenceSubject::Site(site) };
         let kind = *self.random.pick(&KINDS).unwrap();
-        let state = &country.f.state;
+        let state = &scenario.federation.state;
         let again = self.random.chance(30) || state.evidence().count() > 40;
         let known = state.evidence().map(|evidence| &evidence.value).filter(|one| one.subject == subject);
         let names: Vec<_> = known.map(|evidence| evidence.name.clone()).collect();
@@ -618,13 +621,13 @@ impl Generator {
             kind,
             issuer: self.text(),
             document: Hash([7; 32]),
-            valid_until: country.f.clock + 1 + self.random.next() % 5_000,
+            valid_until: scenario.federation.clock + 1 + self.random.next() % 5_000,
         };
-        (country.chefs[number].clone(), Command::ApplyEvidence { evidence })
+        (scenario.chefs[number].clone(), Command::ApplyEvidence { evidence })
     }
 
-    fn apply_workload(&mut self, country: &Country) -> (Signer, Command) {
-        let state = &country.f.state;
+    fn apply_workload(&mut self, scenario: &Scenario) -> (Signer, Command) {
+        let state = &scenario.federation.state;
         let live: Vec<_> = live(state).map(|workload| &workload.value).collect();
         let old = self.random.pick(&live).filter(|_| live.len() > 12 || self.random.chance(40)).copied();
         let workload = old.map_or_else(|| name(&format!("w-{}", self.random.below(24))), |old| old.name.clone());
@@ -640,12 +643,12 @@ impl Generator {
         let emergency = self.random.chance(50).then(|| self.text());
         let command =
             Command::ApplyWorkload { name: workload, organisation, customer, spec: wanted, expect, emergency };
-        (country.ada(), command)
+        (scenario.ada(), command)
     }
 
-    fn verdict(&mut self, country: &Country) -> Option<Command> {
+    fn verdict(&mut self, scenario: &Scenario) -> Option<Command> {
         let (_, site) = self.site();
-        let state = &country.f.state;
+        let state = &scenario.federation.state;
         let presence = state.presence(&site).map(|presence| &presence.value);
         let (number, lost) = presence.map_or((0, false), |presence| (presence.number, presence.lost));
         let mut finding = if self.random.chance(35) {
@@ -673,20 +676,20 @@ impl Generator {
             10..=14 => &[1, 2],
             _ => &[0, 1, 2],
         };
-        let mut membership = country.membership();
+        let mut membership = scenario.membership();
         if self.random.chance(3) {
             membership.index -= 1;
         }
         let mut statements: Vec<SignedFinding> =
-            voters.iter().map(|voter| country.signed(&finding, *voter, membership)).collect();
+            voters.iter().map(|voter| scenario.signed(&finding, *voter, membership)).collect();
         if self.random.chance(4) {
             statements[0].signature.0[7] ^= 1;
         }
         Some(Command::SubmitVerdict { finding, statements })
     }
 
-    fn open_lease(&mut self, country: &Country) -> Command {
-        let state = &country.f.state;
+    fn open_lease(&mut self, scenario: &Scenario) -> Command {
+        let state = &scenario.federation.state;
         let closed = state.leases().map(|lease| &lease.value).filter(|lease| !lease.open);
         let closed: Vec<_> = closed.filter(|lease| state.cluster(&lease.cluster).is_some()).collect();
         let cluster = match self.random.pick(&closed) {
@@ -697,7 +700,7 @@ impl Generator {
         let refuses = if open { self.random.chance(90) } else { self.random.chance(4) };
         let finding =
             VoterFinding::LeaseEnded { cluster: cluster.clone(), generation: last + u64::from(self.random.chance(5)) };
-        let refusal = refuses.then(|| country.signed(&finding, self.random.below(3), country.membership()));
+        let refusal = refuses.then(|| scenario.signed(&finding, self.random.below(3), scenario.membership()));
         Command::OpenLease { cluster, generation: last + 1 + u64::from(self.random.chance(3)), refusal }
     }
 

@@ -8,43 +8,43 @@ use verbund_model::{ClusterName, Command, Outcome};
 
 use super::calm;
 use super::generator::Generator;
-use crate::country::{Country, observation};
+use crate::scenario::{Scenario, observation};
 
 const MAX_ROUNDS: usize = 20;
 
 /// Lets the leader and the agents work until nothing is due, checks the result, and undoes all of it. Returns the number of workloads
 /// that run again.
-pub fn check(country: &mut Country, generator: &Generator, replans: bool) -> Result<usize, String> {
-    let (bookmark, before) = (country.f.bookmark(), country.f.state.clone());
-    settle(country, generator, replans)?;
+pub fn check(scenario: &mut Scenario, generator: &Generator, replans: bool) -> Result<usize, String> {
+    let (bookmark, before) = (scenario.federation.bookmark(), scenario.federation.state.clone());
+    settle(scenario, generator, replans)?;
 
-    let (state, mut healed) = (&country.f.state, 0);
+    let (state, mut healed) = (&scenario.federation.state, 0);
     for workload in state.workloads().map(|workload| &workload.value).filter(|workload| !workload.deleting) {
         if runs(state, workload) {
             healed += usize::from(!runs(&before, workload));
-        } else if !needs_a_person(state, workload) && has_a_place(state, workload, country.f.clock) {
-            return Err(format!("{:?} does not run: {:?}", workload.spec, country.placement(workload.name.as_str())));
+        } else if !needs_a_person(state, workload) && has_a_place(state, workload, scenario.federation.clock) {
+            return Err(format!("{:?} does not run: {:?}", workload.spec, scenario.placement(workload.name.as_str())));
         }
     }
 
-    country.f.rewind(bookmark);
+    scenario.federation.rewind(bookmark);
     Ok(healed)
 }
 
-fn settle(country: &mut Country, generator: &Generator, replans: bool) -> Result<(), String> {
+fn settle(scenario: &mut Scenario, generator: &Generator, replans: bool) -> Result<(), String> {
     for _ in 0..MAX_ROUNDS {
-        let (index, state) = (country.f.index, country.f.state.clone());
+        let (index, state) = (scenario.federation.index, scenario.federation.state.clone());
         for cluster in state.clusters().map(|cluster| &cluster.value).filter(|one| !state.is_excluded_site(&one.site)) {
             let agent = generator.agent(&state, &cluster.name).unwrap();
-            for command in reports(&country.f.state, &cluster.name) {
-                if let Outcome::Refused(refusal) = country.f.try_to(&agent, command.clone()) {
+            for command in reports(&scenario.federation.state, &cluster.name) {
+                if let Outcome::Refused(refusal) = scenario.federation.try_to(&agent, command.clone()) {
                     return Err(format!("the agent's {command:?} was refused: {refusal}"));
                 }
             }
         }
 
-        calm::lead(country, replans)?;
-        if country.f.index == index {
+        calm::lead(scenario, replans)?;
+        if scenario.federation.index == index {
             return Ok(());
         }
     }

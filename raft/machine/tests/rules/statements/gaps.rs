@@ -7,8 +7,8 @@ use verbund_model::catalogue::{MonthlyStatement, OrderStep};
 use verbund_model::resource::{CopyPhase, FenceLevel, Millis, Mode, WorkloadSpec};
 
 use super::{HOUR, month};
-use crate::country::restored;
 use crate::market::{DAY, Market, ordered_spec, workload};
+use crate::scenario::restored;
 use crate::support::build::name;
 
 const EXCLUSIVE: Mode = Mode::Exclusive { fence: FenceLevel::Guard };
@@ -28,8 +28,8 @@ fn active(format: u32, mode: Mode) -> Market {
 
 /// Lets time pass without any entry.
 fn lose_quorum(market: &mut Market, millis: Millis) {
-    let end = market.country.f.state.time() + millis;
-    market.country.f.wait_until(end);
+    let end = market.scenario.federation.state.time() + millis;
+    market.scenario.federation.wait_until(end);
 }
 
 /// Returns the time that was not measured, and the unplanned downtime.
@@ -113,7 +113,7 @@ fn quiet_federation_with_elections_has_no_gap() {
     let (before, mut entries) = (market.statement("2027-04"), 0);
     for round in 0..1800 {
         // The leader looks for due work every 2 s. Now and then, 40 s pass until there is a new leader.
-        market.country.f.clock += if round % 89 == 88 { 40_000 } else { 2_000 };
+        market.scenario.federation.clock += if round % 89 == 88 { 40_000 } else { 2_000 };
         entries += market.do_due_work();
     }
     assert!((55..=75).contains(&entries), "{entries} entries in 74 minutes");
@@ -142,10 +142,10 @@ fn gaps_that_refused_entries_end_survive_a_restart() {
     let mut market = active(7, PARALLEL);
     for _ in 0..2 {
         lose_quorum(&mut market, HOUR);
-        let entry = Entry { stamp: market.country.f.clock, envelope: Vec::new() };
-        market.country.f.apply_bytes(&entry.to_bytes());
+        let entry = Entry { stamp: market.scenario.federation.clock, envelope: Vec::new() };
+        market.scenario.federation.apply_bytes(&entry.to_bytes());
     }
-    market.country.f.state = restored(&market.country.f.state);
+    market.scenario.federation.state = restored(&market.scenario.federation.state);
     assert_eq!(missing(&april_after(market)), (2 * HOUR, 0));
 }
 
@@ -169,14 +169,14 @@ fn many_orders_count_a_gap_in_batches() {
         let access = OrderStep::SetAccess { access: market.sealed(&["kost", "b"]) };
         for step in [market.placing("s", &[]), access, OrderStep::Provided {}] {
             let author = market.author(&step);
-            market.country.f.act(&author, Command::Order { name: name(&format!("db-{number}")), step });
+            market.scenario.federation.act(&author, Command::Order { name: name(&format!("db-{number}")), step });
         }
     }
     lose_quorum(&mut market, HOUR);
     assert_eq!(market.do_due_work(), 2);
 
     // The shared workload has no ready copy, but each statement must reach the end of the gap.
-    let all: Vec<_> = market.country.f.state.statements().map(|held| missing(&held.value)).collect();
+    let all: Vec<_> = market.scenario.federation.state.statements().map(|held| missing(&held.value)).collect();
     assert_eq!(all.len(), CLOSING_BATCH + 1);
     assert!(all.iter().all(|(unmeasured, down)| unmeasured + down >= HOUR), "{all:?}");
 }
@@ -202,7 +202,7 @@ fn unmeasured_time_survives_a_snapshot() {
     lose_quorum(&mut market, 2 * DAY);
     market.do_due_work();
 
-    let state = restored(&market.country.f.state);
+    let state = restored(&market.scenario.federation.state);
     for text in ["2027-04", "2027-05"] {
         let held = state.statement(&(name("db"), month(text))).unwrap();
         assert!(held.value.unmeasured_millis > 0);
@@ -214,14 +214,15 @@ fn unmeasured_time_survives_a_snapshot() {
 fn announced_absence_is_planned_downtime_for_an_exclusive_workload() {
     for (mode, minutes) in [(EXCLUSIVE, 1), (PARALLEL, 0)] {
         let mut market = active(7, mode);
-        let country = &mut market.country;
-        let placed = country.f.state.placements().flat_map(|held| &held.value.copies).find(|copy| copy.epoch > 0);
+        let scenario = &mut market.scenario;
+        let placed =
+            scenario.federation.state.placements().flat_map(|held| &held.value.copies).find(|copy| copy.epoch > 0);
         let cluster = placed.unwrap().cluster.as_str();
         let site = ["c-nord", "c-site-b", "c-site-c"].iter().position(|one| *one == cluster).unwrap();
 
-        country.f.act(&country.chefs[site].clone(), crate::absences::accepting(country, site, 5));
-        country.f.clock += 60_000;
-        country.f.act(&country.node(0), crate::absences::back(country, site));
+        scenario.federation.act(&scenario.chefs[site].clone(), crate::absences::accepting(scenario, site, 5));
+        scenario.federation.clock += 60_000;
+        scenario.federation.act(&scenario.node(0), crate::absences::back(scenario, site));
 
         let april = april_after(market);
         assert_eq!((april.planned_downtime_millis / 60_000, april.downtime_millis), (minutes, 0));

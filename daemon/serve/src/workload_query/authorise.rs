@@ -24,7 +24,7 @@ use verbund_model::view::Kind;
 use verbund_model::{ClusterName, Command, FederationId, KeyId, OrgName, Refusal, SiteName, UserId};
 
 /// Verifies the user and their right to ask, using only the state and the proof in `by`. `now` is this node's clock.
-pub fn judge(
+pub fn authorise(
     state: &State,
     own: &SiteName,
     cluster: &ClusterName,

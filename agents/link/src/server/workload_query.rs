@@ -16,7 +16,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The reason why a question was not answered.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Asking {
+pub enum QueryError {
     #[error("the agent of cluster {0} is not connected to this daemon")]
     NotHere(ClusterName),
     /// The agent did not answer in time, or disconnected.
@@ -75,15 +75,15 @@ impl Questions {
     }
 
     /// Asks the agent of a cluster, and waits up to 15 s for its answer.
-    pub async fn ask(&self, cluster: &ClusterName, question: &Question) -> Result<AgentAnswer, Asking> {
-        let failed = |reason: String| Asking::Failed { cluster: cluster.clone(), reason };
+    pub async fn ask(&self, cluster: &ClusterName, question: &Question) -> Result<AgentAnswer, QueryError> {
+        let failed = |reason: String| QueryError::Failed { cluster: cluster.clone(), reason };
         let bytes = serde_json::to_vec(question).map_err(|error| failed(error.to_string()))?;
         let (sender, receiver) = oneshot::channel();
         let (number, call) = {
             let mut inner = self.inner();
-            let call = inner.calls.get(cluster).ok_or_else(|| Asking::NotHere(cluster.clone()))?;
+            let call = inner.calls.get(cluster).ok_or_else(|| QueryError::NotHere(cluster.clone()))?;
             if !call.understands(question) {
-                return Err(Asking::Older(cluster.clone()));
+                return Err(QueryError::Older(cluster.clone()));
             }
             let call = call.questions.clone();
             inner.count += 1;
@@ -92,7 +92,7 @@ impl Questions {
             (number, call)
         };
         let _waiting = WaitingQuestion { questions: self, number };
-        let silent = || Asking::Silent(cluster.clone());
+        let silent = || QueryError::Silent(cluster.clone());
         let whole = async {
             call.send(Ok(AskQuestion { number, question: bytes })).await.map_err(|_| silent())?;
             receiver.await.map_err(|_| silent())?.map_err(failed)

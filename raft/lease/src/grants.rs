@@ -70,7 +70,7 @@ pub enum NotYet {
 
 /// Answers the guards of a cluster. Each start of the agent creates a new one. It is used together with a [`Holder`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
-pub struct GuardDesk {
+pub struct GuardGrants {
     /// The log index of the last desired state, or `None` before the first one.
     index: Option<u64>,
     active: BTreeMap<WorkloadName, Epoch>,
@@ -80,8 +80,8 @@ pub struct GuardDesk {
     ends: BTreeMap<WorkloadName, Tick>,
 }
 
-impl GuardDesk {
-    /// Creates a desk that has not granted anything yet.
+impl GuardGrants {
+    /// Creates a grants that has not granted anything yet.
     #[must_use]
     pub fn new() -> Self {
         Self::default()

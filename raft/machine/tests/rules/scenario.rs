@@ -20,8 +20,8 @@ use crate::support::keys::Signer;
 const PLACES: [(&str, i32, i32); 3] =
     [("nord", 52_375_892, 9_732_010), ("site-b", 53_551_085, 9_993_682), ("site-c", 48_135_125, 11_581_981)];
 
-pub struct Country {
-    pub f: Federation,
+pub struct Scenario {
+    pub federation: Federation,
     /// The operators of the sites, in the order of `PLACES`. The first also runs workloads and is a customer.
     pub chefs: Vec<Signer>,
     pub nodes: Vec<(NodeId, Signer)>,
@@ -39,7 +39,7 @@ pub fn apply(workload: &str, spec: WorkloadSpec) -> Command {
     }
 }
 
-impl Country {
+impl Scenario {
     /// Opens a lease of generation 1 for each cluster: `c-nord`, `c-site-b`, `c-site-c`.
     pub fn new() -> Self {
         let mut f = Federation::new();
@@ -47,37 +47,41 @@ impl Country {
         for role in [UserRole::Plattformbetreiber, UserRole::Softwarebetreiber, UserRole::CloudServiceKunde] {
             f.bind(&ada, "kost", "ada", role, &[]);
         }
-        let mut country =
-            Self { nodes: vec![(NodeId(1), f.founders.node.clone())], chefs: vec![ada], agents: BTreeMap::new(), f };
+        let mut scenario = Self {
+            nodes: vec![(NodeId(1), f.founders.node.clone())],
+            chefs: vec![ada],
+            agents: BTreeMap::new(),
+            federation: f,
+        };
         for (organisation, land) in [("b", "DE-HH"), ("c", "DE-BY")] {
-            let chef = country.f.organisation(organisation);
-            let asking = country.f.ask(&format!("site-{organisation}"), organisation, land);
-            let node = country.f.admit(&asking);
-            country.chefs.push(chef);
-            country.nodes.push((node, asking.node));
+            let chef = scenario.federation.organisation(organisation);
+            let asking = scenario.federation.ask(&format!("site-{organisation}"), organisation, land);
+            let node = scenario.federation.admit(&asking);
+            scenario.chefs.push(chef);
+            scenario.nodes.push((node, asking.node));
         }
-        let ids: Vec<NodeId> = country.nodes.iter().map(|(id, _)| *id).collect();
-        country.f.members(&[&[NodeId(1)], &ids], &[]);
-        country.f.members(&[&ids], &[]);
+        let ids: Vec<NodeId> = scenario.nodes.iter().map(|(id, _)| *id).collect();
+        scenario.federation.members(&[&[NodeId(1)], &ids], &[]);
+        scenario.federation.members(&[&ids], &[]);
         for number in 0..3 {
-            country.equip(number);
+            scenario.equip(number);
         }
-        country
+        scenario
     }
 
     fn equip(&mut self, number: usize) {
         let (site, latitude, longitude) = PLACES[number];
         let (site, chef): (SiteName, Signer) = (name(site), self.chefs[number].clone());
         let facts = site_facts(latitude, longitude);
-        self.f.act(&chef, Command::SetSiteFacts { site: site.clone(), facts });
-        let (cluster, agent): (ClusterName, Signer) = (name(&format!("c-{site}")), self.f.ring.p256());
+        self.federation.act(&chef, Command::SetSiteFacts { site: site.clone(), facts });
+        let (cluster, agent): (ClusterName, Signer) = (name(&format!("c-{site}")), self.federation.ring.p256());
         let (spec, agent_key) = (cluster_spec(), agent.key.clone());
-        self.f.act(&chef, Command::ApplyCluster { name: cluster.clone(), site, spec, agent_key });
+        self.federation.act(&chef, Command::ApplyCluster { name: cluster.clone(), site, spec, agent_key });
         self.agents.insert(cluster.clone(), agent.clone());
         let observation = observation(true, "");
-        self.f.act(&agent, Command::Observe { cluster: cluster.clone(), observation });
+        self.federation.act(&agent, Command::Observe { cluster: cluster.clone(), observation });
         let open = Command::OpenLease { cluster, generation: 1, refusal: None };
-        self.f.act(&self.node(0), open);
+        self.federation.act(&self.node(0), open);
     }
 
     pub fn node(&self, number: usize) -> Signer {
@@ -89,13 +93,13 @@ impl Country {
     }
 
     pub fn membership(&self) -> MembershipId {
-        let id = self.f.state.membership().1;
+        let id = self.federation.state.membership().1;
         MembershipId { term: id.term, node: id.node, index: id.index }
     }
 
     /// Returns a finding that voter `number` signed under this membership.
     pub fn signed(&self, finding: &VoterFinding, number: usize, membership: MembershipId) -> SignedFinding {
-        let federation = &self.f.state.federation().value;
+        let federation = &self.federation.state.federation().value;
         let (node, signer) = &self.nodes[number];
         let stated = Stated {
             federation: federation.id,
@@ -115,11 +119,11 @@ impl Country {
 
     pub fn find(&mut self, finding: &VoterFinding) {
         let command = self.verdict(finding, &[0, 2]);
-        self.f.act(&self.node(0), command);
+        self.federation.act(&self.node(0), command);
     }
 
     pub fn placement(&self, workload: &str) -> Placement {
-        self.f.state.placement(&name(workload)).unwrap().value.clone()
+        self.federation.state.placement(&name(workload)).unwrap().value.clone()
     }
 
     /// Returns the cluster, role and epoch of each copy.
@@ -138,7 +142,7 @@ impl Country {
     pub fn receipt(&mut self, workload: &str, cluster: &str, epoch: u64) -> Outcome {
         let agent = self.agent(cluster);
         let command = Command::Receipt { cluster: name(cluster), workload: name(workload), epoch };
-        self.f.try_to(&agent, command)
+        self.federation.try_to(&agent, command)
     }
 
     /// Applies a command that must be refused, as if a compromised leader had appended it. A replica restored from a
@@ -149,16 +153,16 @@ impl Country {
 
     /// As [`Self::refused_everywhere`], and also returns the alarm.
     pub fn refused_with(&mut self, author: &Signer, command: Command) -> (Refusal, Option<Alarm>) {
-        let statement: Statement = self.f.statement(author, command.clone());
-        let bytes = entry(self.f.clock, &signed(author, statement.to_payload()));
-        let mut other = restored(&self.f.state);
-        let placements: Vec<_> = self.f.state.placements().cloned().collect();
-        let applied = self.f.apply_bytes(&bytes);
-        let theirs = other.apply(at(self.f.index), LogEntry::Command(&bytes), &self.f.verifier);
+        let statement: Statement = self.federation.statement(author, command.clone());
+        let bytes = entry(self.federation.clock, &signed(author, statement.to_payload()));
+        let mut other = restored(&self.federation.state);
+        let placements: Vec<_> = self.federation.state.placements().cloned().collect();
+        let applied = self.federation.apply_bytes(&bytes);
+        let theirs = other.apply(at(self.federation.index), LogEntry::Command(&bytes), &self.federation.verifier);
         assert_eq!(applied, theirs);
-        assert_eq!(self.f.state.head(), other.head());
-        assert_eq!(self.f.state.recompute_hash(), self.f.state.head().state);
-        assert!(placements.iter().eq(self.f.state.placements()), "a refused command changed a placement");
+        assert_eq!(self.federation.state.head(), other.head());
+        assert_eq!(self.federation.state.recompute_hash(), self.federation.state.head().state);
+        assert!(placements.iter().eq(self.federation.state.placements()), "a refused command changed a placement");
         match applied.outcome {
             Some(Outcome::Refused(refusal)) => (refusal, applied.alarm),
             other => panic!("{command:?} was not refused: {other:?}"),

@@ -4,7 +4,7 @@
 //! Each site verifies the user itself, even if the question comes through its own API, and trusts no other node in this.
 //! Answers only pass through: no log, state or file of a daemon contains them.
 
-mod judge;
+mod authorise;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use futures::StreamExt as _;
 use futures::future::{BoxFuture, join_all};
 use futures::stream::FuturesUnordered;
 use serde::{Deserialize, Serialize};
-use verbund_agent_link::{AgentAnswer, Asking, Question, Questions};
+use verbund_agent_link::{AgentAnswer, QueryError, Question, Questions};
 use verbund_api::port::{CopyAnswer, Formats, NoAnswer, NodeFormat, SignedQuestion};
 use verbund_identity::AskedBy;
 use verbund_machine::{FORMAT, State};
@@ -204,22 +204,23 @@ impl Inquirer {
             },
             _ => self.0.node.read_stale().0,
         };
-        if let Err(refusal) = judge::judge(&state, &self.0.site, cluster, question, by, SystemClock.now()) {
+        if let Err(refusal) = authorise::authorise(&state, &self.0.site, cluster, question, by, SystemClock.now()) {
             tracing::info!(%cluster, workload = %question.workload(), key = %by.login.key, %refusal,
                 "rejected a user's request about a workload");
             return Said::Refused(refusal);
         }
         if let Question::Clear(_) = question {
-            let author = state.key(&by.login.key).map_or_else(String::new, |key| judge::author(&key.value).to_string());
+            let author =
+                state.key(&by.login.key).map_or_else(String::new, |key| authorise::author(&key.value).to_string());
             tracing::info!(%cluster, workload = %question.workload(), %author,
                 "user requested removal of the data that a copy left on a cluster");
         }
         match self.0.questions.ask(cluster, question).await {
             Ok(found) => Said::Found(found),
-            Err(Asking::NotHere(_)) => Said::NotConnected,
-            Err(Asking::Silent(_)) => Said::Silent,
-            Err(Asking::Older(_)) => Said::Older,
-            Err(Asking::Failed { reason, .. }) => Said::Failed { reason },
+            Err(QueryError::NotHere(_)) => Said::NotConnected,
+            Err(QueryError::Silent(_)) => Said::Silent,
+            Err(QueryError::Older(_)) => Said::Older,
+            Err(QueryError::Failed { reason, .. }) => Said::Failed { reason },
         }
     }
 }
