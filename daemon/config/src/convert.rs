@@ -281,15 +281,17 @@ impl Converter<'_> {
         let handshakes = self.size("limits.handshakes", 1, 4096);
         let handshake_seconds = self.number("limits.handshakeSeconds", 1, 60);
         let streams = self.number("limits.streams", 8, 4096).and_then(|n| u32::try_from(n).ok());
-        let message = self.bytes("limits.messageBytes", 512 << 10, 64 << 20).and_then(|n| usize::try_from(n).ok());
+        // The protocol sets the size of a message. The setting is only checked, because existing configurations have it.
+        let message_bytes = self.bytes("limits.messageBytes", 512 << 10, 64 << 20);
         let pending_writes = self.size("limits.pendingWrites", 1, 1 << 20);
+
+        message_bytes?;
         Some(Limits {
             connections: connections?,
             connections_per_address: per_address?,
             handshakes: handshakes?,
             handshake_seconds: handshake_seconds?,
             streams: streams?,
-            message_bytes: message?,
             pending_writes: pending_writes?,
         })
     }

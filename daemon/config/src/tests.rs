@@ -37,7 +37,6 @@ fn an_empty_file_gives_the_defaults() {
     assert_eq!(config.data_dir, PathBuf::from("/var/lib/verbund"));
     let RaftTimers { heartbeat_ms, election_min_ms, election_max_ms, .. } = config.raft;
     assert_eq!((heartbeat_ms, election_min_ms, election_max_ms), (250, 1000, 2000));
-    assert_eq!(config.limits.message_bytes, 4 << 20);
     assert!(
         config.inbound
             && config.syslog.is_none()

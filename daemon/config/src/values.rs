@@ -163,9 +163,6 @@ pub struct Limits {
     pub handshake_seconds: u64,
     /// Open HTTP/2 streams per connection.
     pub streams: u32,
-    /// Has no effect, because the protocol defines the maximum size of a message. Existing configurations contain it, because
-    /// earlier releases used it.
-    pub message_bytes: usize,
     /// Writes that are waiting for their outcome.
     pub pending_writes: usize,
 }

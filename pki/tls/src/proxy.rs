@@ -5,8 +5,7 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
+use data_encoding::BASE64;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
@@ -102,7 +101,7 @@ impl Proxy {
     /// Opens a tunnel to `target` over `stream`, a connection to the proxy. The proxy resolves the name.
     pub(crate) async fn tunnel(&self, stream: &mut TcpStream, target: &Address) -> Result<(), ProxyError> {
         let auth = match &self.auth {
-            Some(auth) => format!("Proxy-Authorization: Basic {}\r\n", STANDARD.encode(auth.read()?)),
+            Some(auth) => format!("Proxy-Authorization: Basic {}\r\n", BASE64.encode(auth.read()?.as_ref())),
             None => String::new(),
         };
         let request = format!("CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n{auth}\r\n");

@@ -13,8 +13,7 @@ use std::path::{Path, PathBuf};
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::constant_time::verify_slices_are_equal;
 use aws_lc_rs::rand::{SecureRandom as _, SystemRandom};
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
+use data_encoding::BASE64;
 pub use error::{CreateError, ReadError, UnlockError};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use verbund_identity::sha256;
@@ -34,19 +33,27 @@ const VERSION: u32 = 1;
 const MAX_FILE: u64 = 16 * 1024;
 const CIPHER: &str = "aes-256-gcm";
 
+/// Decodes canonical base64. `BASE64` alone also accepts padding in the middle, which would give a value two spellings.
+fn decode_base64(text: &str) -> Result<Vec<u8>, String> {
+    if text.trim_end_matches('=').contains('=') {
+        return Err("base64 has padding before its end".to_owned());
+    }
+    BASE64.decode(text.as_bytes()).map_err(|error| format!("invalid base64: {error}"))
+}
+
 /// Bytes of a fixed length, as base64 in JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Fixed<const N: usize>([u8; N]);
 
 impl<const N: usize> Serialize for Fixed<N> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(&STANDARD.encode(self.0))
+        serializer.serialize_str(&BASE64.encode(&self.0))
     }
 }
 
 impl<'de, const N: usize> Deserialize<'de> for Fixed<N> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let bytes = STANDARD.decode(String::deserialize(deserializer)?).map_err(de::Error::custom)?;
+        let bytes = decode_base64(&String::deserialize(deserializer)?).map_err(de::Error::custom)?;
         let length = bytes.len();
         let wrong = |_| de::Error::custom(format!("{length} bytes of base64; {N} are required"));
         Ok(Self(bytes.try_into().map_err(wrong)?))
@@ -182,7 +189,7 @@ impl KeyFile {
                 algorithm.as_str()
             )));
         }
-        let sealed = STANDARD.decode(&content.sealed).map_err(|e| form(e.to_string()))?;
+        let sealed = decode_base64(&content.sealed).map_err(form)?;
         Ok(Self { path: path.to_owned(), header: content.header, sealed })
     }
 
@@ -244,7 +251,7 @@ impl KeyFile {
     }
 
     fn to_bytes(&self) -> Vec<u8> {
-        let sealed = STANDARD.encode(&self.sealed);
+        let sealed = BASE64.encode(&self.sealed);
         let content = Content { header: self.header.clone(), checksum: self.header.checksum(&sealed), sealed };
         // This cannot fail, for the same reasons as in `canonical`.
         let mut bytes = serde_json::to_vec_pretty(&content).unwrap_or_default();

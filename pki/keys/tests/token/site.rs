@@ -196,13 +196,12 @@ fn import(key: &SoftwareKey, label: KeyLabel) {
 
 /// Returns true if one of the files contains the bytes: raw, in hexadecimal, or in base64 at any offset, even across lines.
 fn contains(files: &[PathBuf], secret: &[u8]) -> bool {
-    use base64::Engine as _;
     let hex: String = secret.iter().map(|byte| format!("{byte:02x}")).collect();
     let mut needles = vec![secret.to_vec(), hex.clone().into_bytes(), hex.to_uppercase().into_bytes()];
     for skip in 0..3 {
         let whole = &secret[skip..skip + (secret.len() - skip) / 3 * 3];
-        needles.push(base64::engine::general_purpose::STANDARD.encode(whole).into_bytes());
-        needles.push(base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(whole).into_bytes());
+        needles.push(data_encoding::BASE64.encode(whole).into_bytes());
+        needles.push(data_encoding::BASE64URL_NOPAD.encode(whole).into_bytes());
     }
     files.iter().any(|file| {
         let mut bytes = std::fs::read(file).unwrap();

@@ -169,7 +169,7 @@ fn the_file_and_debug_show_no_secret() {
     let scalar = key.scalar().unwrap();
     let shown = [format!("{:?}{key:?}", made.file).into_bytes(), fs::read(&made.path).unwrap()].concat();
     let hex: String = scalar.iter().map(|b| format!("{b:02x}")).collect();
-    for secret in [scalar.to_vec(), hex.into_bytes(), STANDARD.encode(&scalar).into_bytes(), b"right".to_vec()] {
+    for secret in [scalar.to_vec(), hex.into_bytes(), BASE64.encode(&scalar).into_bytes(), b"right".to_vec()] {
         assert!(!shown.windows(secret.len()).any(|w| w == secret));
     }
 }
@@ -194,4 +194,13 @@ fn file_with_default_costs_opens() {
     let text = fs::read_to_string(&path).unwrap();
     assert!(text.contains("\"memoryKib\": 65536") && text.contains("\"passes\": 3"), "{text}");
     KeyFile::read(&path).unwrap().unlock(&passphrase("p")).unwrap();
+}
+
+#[test]
+fn only_canonical_base64_is_accepted() {
+    assert_eq!(super::decode_base64("YWI=").unwrap(), b"ab");
+
+    for text in ["YQ==Yg==", "YWI", "YWJ=", "YWI=\n", "YWI=====", "===="] {
+        assert!(super::decode_base64(text).is_err(), "{text:?}");
+    }
 }
