@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use verbund_agent_core::registry::login::{self, Login};
 use verbund_agent_core::{Answers, ImageConfig, ImageQuestion, answers};
 use verbund_model::WorkloadName;
+use verbund_tls::Backoff;
 
 use crate::api::{As, Server};
 use crate::registry::{Registries, RegistryError, SiteRegistry};
@@ -17,8 +18,8 @@ use crate::watches::Watched;
 
 /// How long an answer is valid. A tag may move, and if a user then changes a workload, the new image is expected.
 const VALIDITY: Duration = Duration::from_secs(60);
-/// Pause after the first failure. It doubles with each further one, up to [`MAX_PAUSE`].
-const FIRST_PAUSE: Duration = Duration::from_secs(5);
+/// The pauses after failures.
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(5), MAX_PAUSE);
 const MAX_PAUSE: Duration = Duration::from_secs(300);
 /// The upper limit for the pause that a registry may request.
 const MAX_WAIT: Duration = Duration::from_secs(3_600);
@@ -99,7 +100,7 @@ struct Entry<A> {
     asked: Instant,
     /// When to ask again, if the answer is still needed then. `None` while a request is running.
     again: Option<Instant>,
-    failures: u32,
+    backoff: Backoff,
 }
 
 /// The reason why there is no answer, and the pause that the registry requests.
@@ -151,7 +152,7 @@ impl<T: Task> Images<T> {
             let key = (workload.clone(), question.clone());
             let is_new = !entries.contains_key(&key);
             let entry =
-                entries.entry(key.clone()).or_insert(Entry { said: None, asked: now, again: None, failures: 0 });
+                entries.entry(key.clone()).or_insert(Entry { said: None, asked: now, again: None, backoff: BACKOFF });
             if is_new || entry.again.is_some_and(|again| again <= now) {
                 (entry.asked, entry.again) = (now, None);
                 // Keep an error until there is a new answer. Do not keep another answer, because it may be outdated.
@@ -180,10 +181,11 @@ impl<T: Task> Asker<T> {
         }
         let mut entries = self.entries();
         if let Some(entry) = entries.get_mut(&key) {
-            entry.failures = if said.is_ok() { 0 } else { entry.failures.saturating_add(1) };
-            let pause = match entry.failures {
-                0 => T::validity(question),
-                failures => FIRST_PAUSE.saturating_mul(1 << (failures - 1).min(10)).min(MAX_PAUSE),
+            let pause = if said.is_ok() {
+                entry.backoff.reset();
+                T::validity(question)
+            } else {
+                entry.backoff.next_delay()
             };
             entry.again = Some(Instant::now() + pause.max(wait));
             entry.said = Some(said);

@@ -23,7 +23,7 @@ use verbund_config::{CollectorError, Syslog};
 use verbund_machine::AuditRecord;
 use verbund_node::{Clock as _, SystemClock};
 use verbund_texts::{Lang, within};
-use verbund_tls::AttemptError;
+use verbund_tls::{AttemptError, Backoff};
 
 use crate::siem::Delivery;
 use crate::start::waiting;
@@ -44,10 +44,8 @@ const CONNECT: Duration = Duration::from_secs(10);
 const WRITE: Duration = Duration::from_secs(30);
 /// Time limit for closing a connection in order.
 const CLOSE: Duration = Duration::from_secs(1);
-/// The first pause after an error.
-const SHORTEST: Duration = Duration::from_secs(1);
-/// The longest pause between attempts.
-const LONGEST: Duration = Duration::from_secs(60);
+/// The pauses after errors.
+const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(60));
 
 /// The source of the records, which is the archive of this node.
 pub trait Records: Send + Sync + 'static {
@@ -117,8 +115,7 @@ type Connection = TlsStream<TcpStream>;
 
 /// The state that is kept between connections.
 struct Progress {
-    /// The pause after the next error.
-    pause: Duration,
+    backoff: Backoff,
     /// The next position of the cursor, and when it moves there.
     due: Option<(Instant, u64)>,
 }
@@ -130,7 +127,7 @@ impl Sink {
     }
 
     async fn run_with(mut self, resent: Duration, mut stop: watch::Receiver<bool>) {
-        let mut progress = Progress { pause: SHORTEST, due: None };
+        let mut progress = Progress { backoff: BACKOFF, due: None };
         loop {
             let mut connection = None;
             let ended = tokio::select! {
@@ -142,15 +139,15 @@ impl Sink {
                 let _ = tokio::time::timeout(CLOSE, connection.shutdown()).await;
             }
             let Err(error) = ended else { return };
+            let pause = progress.backoff.next_delay();
             let reason = within(Lang::En, || error.reason());
-            tracing::warn!(address = %self.settings.address, reason, retry_in = ?progress.pause,
+            tracing::warn!(address = %self.settings.address, reason, retry_in = ?pause,
                 "cannot send audit records to the SIEM; retrying");
             self.delivery.failed(error, SystemClock.now());
             tokio::select! {
-                () = tokio::time::sleep(progress.pause) => {}
+                () = tokio::time::sleep(pause) => {}
                 _ = stop.wait_for(|stop| *stop) => return,
             }
-            progress.pause = (progress.pause * 2).min(LONGEST);
         }
     }
 
@@ -180,7 +177,7 @@ impl Sink {
                     if unacknowledged(connection.get_ref().0)? == 0 {
                         acknowledged = written;
                         self.delivery.acknowledged(acknowledged);
-                        progress.pause = SHORTEST;
+                        progress.backoff.reset();
                         progress.due.get_or_insert_with(|| (Instant::now() + resent, acknowledged));
                     }
                 }

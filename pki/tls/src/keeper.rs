@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use verbund_model::NodeId;
 
 use crate::alpn::Alpn;
+use crate::backoff::Backoff;
 use crate::peer_connection::PeerConnection;
 use crate::peer_connections::PeerConnections;
 use crate::switch::Switch;
@@ -83,7 +84,7 @@ struct Work {
     settings: KeepSettings,
     kept: Vec<ReverseConnection>,
     changed: Arc<Notify>,
-    failures: u32,
+    backoff: Backoff,
     not_before: Instant,
 }
 
@@ -91,7 +92,8 @@ impl Work {
     fn new(connections: PeerConnections, node: NodeId) -> Self {
         let settings = connections.0.settings.keep;
         let (changed, not_before) = (Arc::default(), Instant::now());
-        Self { connections, node, settings, kept: Vec::new(), changed, failures: 0, not_before }
+        let backoff = Backoff::new(settings.backoff, settings.backoff_most);
+        Self { connections, node, settings, kept: Vec::new(), changed, backoff, not_before }
     }
 
     async fn run(mut self) {
@@ -115,7 +117,10 @@ impl Work {
             tokio::select! {
                 () = self.changed.notified() => {}
                 // This cannot fail, because `connections` owns the sender.
-                _ = routes.changed() => (self.failures, self.not_before) = (0, Instant::now()),
+                _ = routes.changed() => {
+                    self.backoff.reset();
+                    self.not_before = Instant::now();
+                }
                 () = sleep_until(wake) => {}
             }
         }
@@ -128,7 +133,7 @@ impl Work {
             if kept.since.elapsed() < STABLE_AGE {
                 self.fail();
             } else {
-                self.failures = 0;
+                self.backoff.reset();
             }
         }
     }
@@ -142,11 +147,11 @@ impl Work {
             },
         };
         self.fail();
-        if self.failures == 1 {
+        if self.backoff.failures() == 1 {
             tracing::warn!(node = %self.node, %error,
                 "cannot open a reverse connection, so the node cannot call this one; retrying");
         } else {
-            tracing::debug!(node = %self.node, %error, failures = self.failures,
+            tracing::debug!(node = %self.node, %error, failures = self.backoff.failures(),
                 "still cannot open a reverse connection; retrying");
         }
     }
@@ -163,10 +168,7 @@ impl Work {
     }
 
     fn fail(&mut self) {
-        let doubled = self.settings.backoff.saturating_mul(1 << self.failures.min(16));
-        let wait = doubled.min(self.settings.backoff_most).mul_f64(rand::rng().random_range(0.5..1.0));
-        self.failures = self.failures.saturating_add(1);
-        self.not_before = Instant::now() + wait;
+        self.not_before = Instant::now() + self.backoff.next_delay();
     }
 }
 

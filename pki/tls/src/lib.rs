@@ -18,6 +18,7 @@
 mod acceptor;
 mod address;
 mod alpn;
+mod backoff;
 mod bundle;
 mod certificate;
 mod config;
@@ -51,6 +52,7 @@ pub mod web;
 pub use acceptor::{Accepted, Acceptor, Listener};
 pub use address::{Address, AddressError};
 pub use alpn::Alpn;
+pub use backoff::Backoff;
 pub use bundle::{Bundle, Domain, DomainFault};
 pub use certificate::{Certificate, CertificateError};
 pub use connector::{ConnectError, Connector};

@@ -7,14 +7,14 @@ use hickory_proto::op::ResponseCode;
 use verbund_config::UpdateKey;
 use verbund_model::HostName;
 use verbund_texts::Lang;
+use verbund_tls::Backoff;
 
 use super::{Entry, Fault, Plan, Primary, Stamp};
 
 /// Interval at which unchanged names are checked, in case the server was restored or edited.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
-/// Delay of the first retry. It doubles with each failure.
-const FIRST_RETRY: Duration = Duration::from_millis(500);
-const LONGEST_RETRY: Duration = Duration::from_secs(10);
+/// The delays before retries.
+const BACKOFF: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(10));
 /// Names in one round. A new change waits for at most that many checks.
 const ROUND: usize = 32;
 /// Attempts for one name in a round. Another sender that was faster costs one.
@@ -32,7 +32,7 @@ struct Tracked {
     entry: Option<Entry>,
     /// Time of the next attempt. `None` after a change, which comes before all checks and retries.
     due: Option<Instant>,
-    retry: Duration,
+    backoff: Backoff,
     fault: Option<Fault>,
     /// The marker that was newer than the state in the last round.
     newer: Option<Stamp>,
@@ -81,13 +81,13 @@ impl Publisher {
         for (host, tracked) in &mut self.names {
             let entry = entries.remove(host);
             if entry != tracked.entry {
-                (tracked.entry, tracked.due, tracked.retry) = (entry, None, FIRST_RETRY);
+                (tracked.entry, tracked.due, tracked.backoff) = (entry, None, BACKOFF);
             }
             if tracked.is_between_copies() {
                 tracked.fault = None;
             }
         }
-        let new = |entry| Tracked { entry: Some(entry), due: None, retry: FIRST_RETRY, fault: None, newer: None };
+        let new = |entry| Tracked { entry: Some(entry), due: None, backoff: BACKOFF, fault: None, newer: None };
         self.names.extend(entries.into_iter().map(|(host, entry)| (host, new(entry))));
     }
 
@@ -156,11 +156,13 @@ impl Publisher {
         }
         let (is_ok, is_settled) = (fault.is_none(), fault.is_none() && newer.is_none());
         let Some(tracked) = self.names.get_mut(host) else { return is_ok };
-        let (wait, retry) = match is_settled {
-            true => (CHECK_INTERVAL, FIRST_RETRY),
-            false => (tracked.retry, LONGEST_RETRY.min(tracked.retry * 2)),
+        let wait = if is_settled {
+            tracked.backoff.reset();
+            CHECK_INTERVAL
+        } else {
+            tracked.backoff.next_delay()
         };
-        (tracked.due, tracked.retry, tracked.fault, tracked.newer) = (Some(now + wait), retry, fault, newer);
+        (tracked.due, tracked.fault, tracked.newer) = (Some(now + wait), fault, newer);
         if is_settled && tracked.entry.is_none() {
             self.names.remove(host);
         }

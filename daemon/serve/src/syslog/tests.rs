@@ -229,11 +229,12 @@ async fn unacknowledged_records_do_not_move_the_cursor() {
 async fn acknowledgement_shortens_the_next_pause() {
     let collector = Collector::start("siem.example").await;
     let (mut sink, _applied) = sink(collector.settings("siem.example"), &collector.store, records(2));
-    let (mut connection, mut progress) = (None, Progress { pause: LONGEST, due: None });
+    let (mut connection, mut progress) = (None, Progress { backoff: BACKOFF, due: None });
+    progress.backoff.next_delay();
     let (ended, ()) = tokio::join!(sink.session(&mut connection, &mut progress, RESENT), async {
         drop(collector.listener.accept().await.unwrap());
     });
-    assert!(ended.is_err() && progress.pause == LONGEST);
+    assert!(ended.is_err() && progress.backoff.failures() == 1);
     let delivery = sink.delivery.clone();
     let (ended, ()) = tokio::join!(sink.session(&mut connection, &mut progress, RESENT), async {
         let (_, open) = collector.take_and_hold(2).await;
@@ -242,7 +243,7 @@ async fn acknowledgement_shortens_the_next_pause() {
         }
         drop(open);
     });
-    assert!(ended.is_err() && progress.pause == SHORTEST);
+    assert!(ended.is_err() && progress.backoff.failures() == 0);
 }
 
 #[tokio::test]
