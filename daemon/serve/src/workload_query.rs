@@ -26,7 +26,7 @@ use verbund_node::{Clock as _, Inquiries, MAX_ANSWER, NodeHandle, SystemClock};
 
 /// Time limit for each cluster if all of them are asked what a workload left there.
 const REMAINS_TIMEOUT: Duration = Duration::from_secs(5);
-/// Start of the error for a question that cannot be read. Older releases send it, too.
+/// Start of the error for a question that cannot be read. Releases 0.2 and 0.3 search for these words.
 const NO_QUESTION: &str = "no question";
 
 /// A question, as nodes forward it to each other.
@@ -127,7 +127,7 @@ impl Inquirer {
         match self.0.node.inquire(node, question).await {
             Ok(answer) => serde_json::from_slice(&answer).ok(),
             // Older releases know only the first format.
-            Err(error) => error.reason.contains(NO_QUESTION).then_some(1),
+            Err(error) => error.is_unreadable.then_some(1),
         }
     }
 
@@ -187,7 +187,7 @@ impl Inquirer {
         let unreachable = |reason: String| NoAnswer::Unreachable { reason };
         let answer = self.0.node.inquire(node, question).await.map_err(|error| {
             // Only an older release cannot read the question.
-            if error.reason.contains(NO_QUESTION) { NoAnswer::Older } else { unreachable(error.to_string()) }
+            if error.is_unreadable { NoAnswer::Older } else { unreachable(error.to_string()) }
         })?;
         let said: Result<Said, _> = serde_json::from_slice(&answer);
         said.map_err(|error| unreachable(format!("cannot read the answer of node {node}: {error}")))?.into()

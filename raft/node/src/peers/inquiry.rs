@@ -21,8 +21,8 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(18);
 /// Answers the questions of other nodes. The certificate identifies the asking node. The question names the user, and
 /// the implementation must verify that user's permissions.
 pub trait Inquiries: Send + Sync + 'static {
-    /// Returns the answer to a question of node `from`, in at most [`MAX_ANSWER`] bytes, or the reason why there is
-    /// none. Question and answer are JSON in the implementation's own format.
+    /// Returns the answer to a question of node `from`, in at most [`MAX_ANSWER`] bytes, or the reason why it cannot
+    /// read the question. Question and answer are JSON in the implementation's own format.
     fn answer(&self, from: NodeId, question: Bytes) -> BoxFuture<'static, Result<Bytes, String>>;
 }
 
@@ -31,11 +31,13 @@ pub trait Inquiries: Send + Sync + 'static {
 pub struct NoAnswer {
     pub node: NodeId,
     pub reason: String,
+    /// The node received the question, but cannot read it. All releases report this as `InvalidArgument`.
+    pub is_unreadable: bool,
 }
 
 impl Peers {
     pub(crate) async fn inquire(&self, node: NodeId, question: Bytes) -> Result<Bytes, NoAnswer> {
-        let failed = |reason: String| NoAnswer { node, reason };
+        let failed = |reason: String| NoAnswer { node, reason, is_unreadable: false };
         if question.len() > MAX_QUESTION {
             return Err(failed(format!(
                 "the question has {} bytes; at most {MAX_QUESTION} are allowed",
@@ -46,7 +48,10 @@ impl Peers {
         let call = async { self.inquiry(node).ask(request).await };
         match tokio::time::timeout(ANSWER_TIMEOUT, call).await {
             Ok(Ok(reply)) => Ok(Bytes::copy_from_slice(&reply.into_inner().answer)),
-            Ok(Err(status)) => Err(failed(format!("{:?}, {}", status.code(), status.message()))),
+            Ok(Err(status)) => Err(NoAnswer {
+                is_unreadable: status.code() == tonic::Code::InvalidArgument,
+                ..failed(format!("{:?}, {}", status.code(), status.message()))
+            }),
             Err(_) => Err(failed(format!("timed out after {} s", ANSWER_TIMEOUT.as_secs()))),
         }
     }

@@ -36,13 +36,14 @@ async fn inquiry_names_the_asking_node() {
     assert!(refused.node == to && refused.reason.contains("cannot answer questions yet"), "{refused}");
     cluster.node(target).answer_inquiries(Arc::new(Echo));
     assert_eq!(ask(Bytes::from_static(b"what?")).await.unwrap(), format!("{me}: what?"));
-    for (question, words) in [
-        (Bytes::from_static(b"no"), "not a question"),
-        (Bytes::from_static(b"all"), "bytes"),
-        (Bytes::from(vec![b'x'; MAX_QUESTION + 1]), "at most"),
+    for (question, words, is_unreadable) in [
+        (Bytes::from_static(b"no"), "not a question", true),
+        (Bytes::from_static(b"all"), "bytes", false),
+        (Bytes::from(vec![b'x'; MAX_QUESTION + 1]), "at most", false),
     ] {
         let refused = ask(question).await.unwrap_err();
         assert!(refused.reason.contains(words), "{refused}");
+        assert_eq!(refused.is_unreadable, is_unreadable, "{refused}");
     }
     // It cannot ask in another node's name, unless that defence is off.
     cluster.node(asker).tamper().speak_as(Some(other));
