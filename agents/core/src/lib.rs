@@ -12,8 +12,8 @@
 //! - An epoch is never applied after a later one, or after a receipt that it has stopped (lease.md 11).
 //! - Only objects with the owner's label are changed or removed.
 //!
-//! This crate never uses tokio, clocks, randomness, files, the network or Kubernetes clients. The trait [`Driver`] only declares
-//! what a driver can do.
+//! **Never in this crate**: tokio, clocks, randomness, files, the network or Kubernetes clients. The trait [`Driver`]
+//! only declares what a driver can do.
 
 // A module imports only from the groups above its own.
 pub mod desired;

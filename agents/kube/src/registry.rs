@@ -7,6 +7,9 @@
 //!
 //! A proxy resolves names itself, so then only the name or address in the URL is checked. If a name leads to another service, the
 //! TLS handshake fails before a request is sent.
+//!
+//! The crate oci-client cannot enforce these limits: it has no hook for the resolver or for redirects, and reads
+//! manifests of any size.
 
 mod copy;
 mod digest;

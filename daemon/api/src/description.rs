@@ -2,6 +2,9 @@
 //!
 //! Names, meanings and optional fields are documented at the types only. Beside each handler, a function describes what
 //! the route accepts and returns. `plain` simplifies the schemas so that common code generators produce working clients.
+//!
+//! No library builds the description. aide supports schemars 1 only in an alpha release, and utoipa would repeat the
+//! attributes of serde on every type.
 
 mod components;
 mod operation;

@@ -9,6 +9,9 @@
 //!
 //! The outer form is text with its source, and [`field::FIELDS`] is the only table of settings. The inner form has types and no
 //! source. Neither contains secrets: the configuration names the places where they are.
+//!
+//! **Never in this crate**: the replicated state, a listener, or a setting that all sites must agree on. Those settings
+//! go through the log.
 
 mod collector;
 mod convert;

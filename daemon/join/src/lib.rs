@@ -12,6 +12,8 @@
 //!
 //! The contact can refuse, delay or lie about progress, but cannot admit a site. That takes m coordinators, through the
 //! log.
+//!
+//! **Never in this crate**: the decision to admit a site, consensus, or the store of the log.
 
 pub mod client;
 pub mod code;

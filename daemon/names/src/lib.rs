@@ -4,7 +4,7 @@
 //! - [`update`] sends signed updates to the name server of a zone that somebody else runs.
 //! - [`probe`] asks a name server where a name leads, to check it.
 //!
-//! This crate must never contain recursion, zone transfers, or the decision where a workload runs. The daemon reads that
+//! **Never in this crate**: recursion, zone transfers, or the decision where a workload runs. The daemon reads that
 //! from the replicated state, and passes it in.
 
 pub mod probe;

@@ -9,6 +9,9 @@
 //!                                                                              ├▶ name server, DNS updates
 //!                                                                              └▶ renewal of the node's certificate
 //! ```
+//!
+//! **Never in this crate**: rules of the replicated state, of placement or of leases, which belong to the pure crates;
+//! the command line; pages for people.
 
 mod absences;
 mod administrators;

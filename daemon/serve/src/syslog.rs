@@ -4,6 +4,8 @@
 //! collector hangs and is then killed, it never reads them. So the cursor follows the acknowledgements of TCP at a distance
 //! of [`RESENT`]. After a break, the records since the cursor are sent again. Each message contains its log index, by which
 //! the SIEM recognises repeats.
+//!
+//! The sink writes to the socket itself, because it needs these acknowledgements. A syslog library hides them.
 
 mod cursor;
 mod message;

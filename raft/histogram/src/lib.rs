@@ -5,8 +5,9 @@
 //! The published crate fills tables for sixteen bucket sizes at its first use and keeps them, which takes 25 MiB in each
 //! daemon, although openraft uses only one size. This crate computes the bounds of a bucket instead. The buckets are the same:
 //! four for each power of two. Remove this crate once the published one fills its tables on demand.
-//!
 //! Do not use it for other parts of Verbund.
+//!
+//! **Never in this crate**: a dependency, or anything that openraft does not call.
 
 mod chart;
 mod stats;

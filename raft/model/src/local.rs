@@ -1,5 +1,8 @@
 //! Local time in Germany, without a time zone database. Central European Time is one hour ahead of UTC, and two hours from
 //! the last Sunday of March to the last Sunday of October, each at 01:00 UTC (Richtlinie 2000/84/EG; valid since 1996).
+//!
+//! Replicas of two releases must compute the same times. With a library such as jiff, they would depend on each
+//! machine's time zone database, or on the one in each release.
 
 use std::fmt;
 use std::str::FromStr;

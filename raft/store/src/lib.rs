@@ -16,8 +16,10 @@
 //! stops and does not vote. The first failed fsync stops the whole store and calls `on_fatal` once. The next open then copies
 //! the log to a new file before using it, because the page cache may still show data that the disk has lost.
 //!
-//! Payloads, votes, memberships and records are opaque bytes here. This crate must never depend on openraft, the state machine,
-//! an async runtime or the network, and none of its decisions may depend on a clock.
+//! Payloads, votes, memberships and records are opaque bytes here.
+//!
+//! **Never in this crate**: openraft, the state machine, an async runtime, the network, or a decision that depends on a
+//! clock.
 
 mod archive;
 mod database;

@@ -1,4 +1,7 @@
 //! Prices and quantities, without floating point.
+//!
+//! Replicas of two releases must compute the same bytes, so rounding and formatting cannot depend on the version of a
+//! library such as rust_decimal.
 
 use std::fmt;
 use std::str::FromStr;

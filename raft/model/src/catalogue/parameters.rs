@@ -1,4 +1,7 @@
 //! The parameters of a plan. They are the part of JSON Schema from which a form can always be built.
+//!
+//! Apply validates them, and replicas of two releases must reach the same outcome in the same words. So the validation
+//! cannot depend on the version of a library such as jsonschema.
 
 use std::collections::{BTreeMap, BTreeSet};
 
