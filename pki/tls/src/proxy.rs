@@ -101,7 +101,7 @@ impl Proxy {
     /// Opens a tunnel to `target` over `stream`, a connection to the proxy. The proxy resolves the name.
     pub(crate) async fn tunnel(&self, stream: &mut TcpStream, target: &Address) -> Result<(), ProxyError> {
         let auth = match &self.auth {
-            Some(auth) => format!("Proxy-Authorization: Basic {}\r\n", BASE64.encode(auth.read()?.as_ref())),
+            Some(auth) => format!("Proxy-Authorization: Basic {}\r\n", BASE64.encode(auth.read()?.as_bytes())),
             None => String::new(),
         };
         let request = format!("CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n{auth}\r\n");

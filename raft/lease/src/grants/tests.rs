@@ -26,7 +26,7 @@ fn question(epoch: u64) -> Question {
     Question { workload: workload(), epoch: Epoch(epoch), guard: 77, nonce: Nonce(1) }
 }
 
-/// Returns a holder and a grants that started at 1,000, with epoch 3 active.
+/// Returns a holder and grants that started at 1,000, with epoch 3 active.
 fn agent() -> (Holder, GuardGrants) {
     let mut holder = Holder::start("nord-1".parse().unwrap(), Incarnation(4), 1_000);
     holder.know(MEMBERSHIP, Voters::uniform([NodeId(1)]), 1_000);

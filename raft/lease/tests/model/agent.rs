@@ -48,7 +48,7 @@ impl Agent {
             Ok(()) => {
                 let mut desired = desired;
                 if case.without == Without::Epochs {
-                    // The grants never learns of the stop.
+                    // The grants never learn of the stop.
                     desired.active = BTreeMap::from([(workload(), state.epoch)]);
                 }
                 self.grants.adopt(&desired);

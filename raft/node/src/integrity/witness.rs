@@ -44,7 +44,7 @@ impl Witness {
     /// Adds a verified head.
     pub(super) fn note(&self, head: &SignedHead) {
         let mut newest = self.newest();
-        if newest.heads.get(&head.node).is_none_or(|newest| newest.head.index < head.head.index) {
+        if newest.heads.get(&head.node).is_none_or(|last| last.head.index < head.head.index) {
             newest.heads.insert(head.node, head.clone());
             newest.changed.insert(head.node);
         }
