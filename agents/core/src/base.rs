@@ -33,6 +33,7 @@ fn namespace_body(facts: &Facts) -> Value {
     labels.insert(names::FENCE.to_owned(), facts.fence.clone().into());
     labels.insert(names::FENCED.to_owned(), facts.fenced.to_string().into());
     labels.insert(names::STANDBY.to_owned(), facts.standby.to_string().into());
+
     let mut body = json!({
         "apiVersion": "v1",
         "kind": "Namespace",
@@ -48,6 +49,7 @@ fn namespace_body(facts: &Facts) -> Value {
             },
         },
     });
+
     for (name, value) in [(names::IMAGES, &facts.images), (names::MIRROR, &facts.mirror)] {
         if !value.is_empty() {
             body["metadata"]["annotations"][name] = value.as_str().into();
@@ -56,6 +58,7 @@ fn namespace_body(facts: &Facts) -> Value {
     if facts.orphan {
         body["metadata"]["annotations"][names::ORPHAN] = "true".into();
     }
+
     body
 }
 
@@ -100,6 +103,7 @@ pub fn quota(workload: &str, amounts: Option<&Amounts>) -> Object {
             }
         }
     }
+
     sealed(workload, "v1", "ResourceQuota", names::QUOTA, json!({ "spec": { "hard": hard } }))
 }
 
@@ -117,6 +121,7 @@ pub fn rest(copy: &DesiredCopy, settings: &Settings) -> Vec<Object> {
     });
     let account = json!({ "automountServiceAccountToken": false });
     let rbac = "rbac.authorization.k8s.io/v1";
+
     vec![
         sealed(workload, "v1", "LimitRange", names::LIMITS, limits),
         sealed(workload, "networking.k8s.io/v1", "NetworkPolicy", names::DEFAULT_DENY, deny),

@@ -59,11 +59,13 @@ impl WorkloadData {
         let quota = base::quota_key(workload.as_str());
         let quota = observed.objects.iter().find(|(key, _)| key.identity() == quota.identity());
         let closed = facts.as_ref().filter(|facts| facts.fenced && !facts.standby).and(quota);
+
         let mut objects: Vec<DataObject> = claims.iter().map(claim).collect();
         let is_other = |key: &ObjectKey| key.kind.kind != "PersistentVolumeClaim" && pods::may_hold_data(&key.kind);
         let others = observed.objects.iter().filter(|(key, _)| is_other(key));
         objects.extend(others.map(|(key, object)| other(&key.kind.kind, &object.live)));
         objects.sort();
+
         Some(Self {
             epoch: facts.map_or(0, |facts| facts.epoch),
             closed: closed.and_then(|(_, quota)| applied_at(&quota.live)),

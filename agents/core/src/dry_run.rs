@@ -100,6 +100,7 @@ pub fn objects(copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_
         if let Some(reason) = conflict(&copy.workload, one, observed) {
             return Some(TryOutcome::Refused { reason });
         }
+
         let untried = |reason: &str| Some(TryOutcome::Untried { reason: reason.to_owned() });
         let is_there = |wanted: &ObjectKey| observed.objects.keys().any(|key| key.identity() == wanted.identity());
         if one.defined_by.as_ref().is_some_and(|definition| !is_there(definition)) {
@@ -112,6 +113,7 @@ pub fn objects(copy: &DesiredCopy, observed: &ObservedCopy, context: &Context<'_
         }
         None
     };
+
     let own = OwnObjects::of(copy.workload.as_str(), observed);
     let objects = render(copy, context)?.into_iter().map(|one| own.keep(one));
     Ok(objects.map(|one| (one.object.clone(), known(&one))).collect())

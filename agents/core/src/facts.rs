@@ -44,6 +44,7 @@ impl Facts {
             Mode::Exclusive { fence: FenceLevel::Guard } => "guard",
             Mode::Exclusive { fence: FenceLevel::Agent } => "agent",
         };
+
         Self {
             workload: copy.workload.to_string(),
             organisation: copy.organisation.to_string(),

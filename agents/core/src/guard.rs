@@ -16,14 +16,17 @@ pub fn inject(template: &mut Value, copy: &DesiredCopy, settings: &Settings) {
     let Some(spec) = template.get_mut("spec").and_then(Value::as_object_mut) else { return };
     let volume = json!({ "name": names::GUARD, "emptyDir": { "sizeLimit": "64Mi" } });
     push(spec.entry("volumes").or_insert(Value::Null), volume);
+
     for list in ["initContainers", "containers"] {
         for container in spec.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
             guard(container, copy, settings);
         }
     }
+
     if !allows_sidecar(spec) {
         return prepend(spec.entry("initContainers").or_insert(Value::Null), copier(settings));
     }
+
     let containers = spec.entry("containers").or_insert(Value::Null);
     let first = containers[0]["name"].clone();
     prepend(containers, into_sidecar(copier(settings), settings));

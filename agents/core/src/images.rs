@@ -98,6 +98,7 @@ impl ImageNeeds {
                 Err(why) => drop(lacking.insert(image.clone(), why)),
             }
         }
+
         let kept = self.kept.replaced_by(&known, lacking.is_empty());
         Images { known, lacking, kept }
     }
@@ -154,6 +155,7 @@ impl Images {
                 signal = signal.or_else(|| config.stop_signal.clone());
                 start(container, config)?;
             }
+
             let is_set = |one: &Value| one["name"] == names::ENV_STOP_SIGNAL;
             if let Some(signal) = signal.filter(|signal| is_custom_signal(signal))
                 && !container["env"].as_array().is_some_and(|variables| variables.iter().any(is_set))
@@ -161,6 +163,7 @@ impl Images {
                 guard::set_env(container, names::ENV_STOP_SIGNAL, &signal);
             }
         }
+
         Ok(())
     }
 

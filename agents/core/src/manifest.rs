@@ -146,6 +146,7 @@ pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, U
         }
     }
     bodies.append(&mut sealed);
+
     let secrets = copy.secrets.iter().map(|secret| secret.name.clone()).collect();
     let rules = Rules { workload: &copy.workload, mode: &copy.mode, secrets: &secrets, cluster: Some(cluster) };
     let mut manifests = judge(bodies, &rules)?;
@@ -153,6 +154,7 @@ pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, U
         let clusters = clusters(&manifest.body);
         clusters.is_empty() || clusters.contains(&cluster.name.as_str())
     });
+
     // The database runs at the standby, too. So do its backups, unless the owner says otherwise.
     let is_database = |body: &Value| {
         let data = copy.database.as_ref().map(|wanted| &wanted.data);
@@ -164,6 +166,7 @@ pub fn read(copy: &DesiredCopy, cluster: Cluster<'_>) -> Result<Vec<Manifest>, U
             annotations[names::ROLE] = role::BOTH.into();
         }
     }
+
     Ok(manifests)
 }
 
@@ -178,12 +181,14 @@ pub fn judge(documents: Vec<(String, Value)>, rules: &Rules<'_>) -> Result<Vec<M
     if RESERVED.contains(&namespace) || namespace.starts_with("kube-") {
         refuse("name", Problem::ReservedNamespace { found: namespace.to_owned() });
     }
+
     let bodies = documents.into_iter().flat_map(|(place, document)| lists::placed(document, &place));
     let bodies: Vec<(String, Value)> = bodies.collect();
     if bodies.len() > MAX_OBJECTS {
         refuse("manifests", Problem::TooMany { found: bodies.len() });
         return Err(Unfit::Refused(faults));
     }
+
     let defined = definitions(&bodies);
     let mut unknown = BTreeSet::new();
     let mut manifests: Vec<Manifest> = Vec::new();
@@ -202,6 +207,7 @@ pub fn judge(documents: Vec<(String, Value)>, rules: &Rules<'_>) -> Result<Vec<M
             Judged::Nothing => {}
         }
     }
+
     if !faults.is_empty() {
         return Err(Unfit::Refused(faults));
     }
@@ -273,10 +279,12 @@ impl Judge<'_> {
             found.push(Fault { object, field, problem: Problem::Unnamed });
             return Judged::Nothing;
         };
+
         let mut key = ObjectKey::new(&api, &kind, None, &name);
         let label = format!("{} {name}", key.kind);
         let mut faults = Faults { object: &label, found };
         let own = self.rules.workload.as_str();
+
         if key.is_namespace() {
             // The agent creates the namespace itself, with the labels and annotations given here.
             if name != own {
@@ -289,6 +297,7 @@ impl Judge<'_> {
         if name.len() > 253 || name.contains('/') || name.chars().any(char::is_control) {
             faults.add("metadata.name", Problem::Name);
         }
+
         let scope = self.scope(&key.kind);
         match (scope, self.rules.cluster) {
             (None, Some(_)) => return Judged::Unknown(key.kind),
@@ -308,6 +317,7 @@ impl Judge<'_> {
                 }
             }
         }
+
         let take_over = self.metadata(&body, &mut faults);
         self.role(&key.kind, &body, &mut faults);
         reserved(&key, &mut faults);
@@ -317,6 +327,7 @@ impl Judge<'_> {
         }
         rights::judge(&key, &body, &mut faults);
         in_data(&key.kind, &mut body);
+
         // These checks need fields of the right types. The cluster might read a field of a wrong type differently.
         if types::judge(&key.kind, &body, secret, &mut faults) {
             let guarded = *self.rules.mode == Mode::Exclusive { fence: FenceLevel::Guard };
@@ -328,6 +339,7 @@ impl Judge<'_> {
         if found.len() > before {
             return Judged::Nothing;
         }
+
         strip(&mut body);
         pods::unmark(&mut body);
         let defined_by = self.defined.get(&key.kind).map(|(_, by)| by.clone());
@@ -362,6 +374,7 @@ impl Judge<'_> {
     fn role(&self, kind: &ApiKind, body: &Value, faults: &mut Faults<'_>) {
         let said = &body["metadata"]["annotations"][names::ROLE];
         let guarded = *self.rules.mode == Mode::Exclusive { fence: FenceLevel::Guard };
+
         match Role::of(body) {
             None if said.is_null() => {}
             None => {

@@ -86,6 +86,7 @@ impl MirrorNeeds {
             if let Some(Err(why)) = answer {
                 mirror.lacking.insert(image.clone(), why.clone());
             }
+
             let reference = match (self.kept_for(need), answer) {
                 // A lost image must not prevent a failover. Replicas that run with it stay as they are.
                 (Some(_), Some(Err(_))) if !need.is_replica => None,
@@ -102,6 +103,7 @@ impl MirrorNeeds {
                 mirror.known.insert(&need.template, image, reference.clone());
             }
         }
+
         mirror.kept = self.kept.replaced_by(&mirror.known, mirror.pending.is_empty());
         mirror
     }
@@ -139,6 +141,7 @@ fn each_image(kind: &ApiKind, body: &mut Value, found: &mut impl FnMut(&mut Stri
         }
         return;
     };
+
     for container in pods::containers_mut(template) {
         if container["imagePullPolicy"] != "Never"
             && let Some(Value::String(image)) = container.get_mut("image")
@@ -146,6 +149,7 @@ fn each_image(kind: &ApiKind, body: &mut Value, found: &mut impl FnMut(&mut Stri
             found(image);
         }
     }
+
     // A volume can have the content of an image.
     let volumes = template.pointer_mut("/spec/volumes").and_then(Value::as_array_mut);
     let images = volumes.into_iter().flatten().filter_map(|volume| volume.get_mut("image"));

@@ -197,12 +197,14 @@ impl<'a> Database<'a> {
         if self.is_primary() {
             return waits("the database here is the primary; it stays stopped until the workload is active again");
         }
+
         let own = log.copies.get(self.here).cloned().unwrap_or_default();
         let is_needed = !log.serving || [log.follower(), log.loss_accepted.as_ref()].contains(&Some(self.here));
         let local = self.local(log);
         let released = self.seen.released == Some(log.lineage);
         let keep =
             |why: &str| Task::Keep(self.way_out(&format!("the database here is stopped and kept, because {why}")));
+
         match local {
             Local::Absent | Local::Follows if is_needed => return Task::Follow,
             Local::Follows if !released && self.verdict() != Some(Verdict::Replace) => return Task::Follow,
@@ -211,6 +213,7 @@ impl<'a> Database<'a> {
             Local::Unknown if !released => return keep("it is not a replica of the primary"),
             _ => {}
         }
+
         match own.complete_until {
             Some(_) => Task::Ask(DatabaseReport::Discarded { lineage: log.lineage }),
             None if local == Local::Absent => Task::Follow,

@@ -38,6 +38,7 @@ impl Quantity {
 fn scale(suffix: &str) -> Option<(u128, u128)> {
     let binary = |power: u32| (1u128 << (10 * power), 1);
     let decimal = |power: u32| (10u128.pow(power), 1);
+
     Some(match suffix {
         "" => (1, 1),
         "n" => (1, 1_000_000_000),

@@ -103,11 +103,13 @@ fn deployment(live: &Value) -> Readiness {
     if let Some(late) = condition(live, "Progressing").filter(|c| c["reason"] == "ProgressDeadlineExceeded") {
         return Readiness::Failed(told(late));
     }
+
     let status = &live["status"];
     let (updated, wanted) = (number(status, "updatedReplicas"), wanted(live));
     if updated < wanted {
         return Readiness::Waiting(format!("{updated} of {wanted} replicas are updated"));
     }
+
     let (all, available) = (number(status, "replicas"), number(status, "availableReplicas"));
     if all > updated {
         return Readiness::Waiting(format!("{} old replicas are still stopping", all - updated));
@@ -115,6 +117,7 @@ fn deployment(live: &Value) -> Readiness {
     if available < updated {
         return Readiness::Waiting(format!("{available} of {wanted} replicas are available"));
     }
+
     Readiness::Ready
 }
 

@@ -62,10 +62,12 @@ pub fn reconcile(
 ) -> Vec<Action> {
     let mut work = Work { workload, actions: Vec::new() };
     let observed = &*observed.since(given.floor);
+
     match desired {
         None => work.unknown(observed, given),
         Some(copy) => {
             work.copy(copy, observed, given, context);
+
             // Reports leave the site, so they must not contain secrets.
             for action in &mut work.actions {
                 if let Act::Report { phase: CopyPhase::Starting { reason } | CopyPhase::Failed { reason }, .. } =
@@ -76,6 +78,7 @@ pub fn reconcile(
             }
         }
     }
+
     work.actions
 }
 
@@ -168,6 +171,7 @@ impl Work<'_> {
             self.report(copy.epoch, CopyPhase::Failed { reason });
             return;
         }
+
         if copy.is_exclusive() {
             let stands_by = facts.is_some_and(|facts| fence::stands_by(facts, observed));
             match given.right {
@@ -187,6 +191,7 @@ impl Work<'_> {
                     return;
                 }
             }
+
             // Pods of an earlier epoch must stop before this one starts. Replicas and pods of Kubernetes operators have no epoch:
             // in a fenced namespace, they are old as well, unless it is that of a standby.
             let fenced = facts.is_some_and(|facts| facts.fenced);
@@ -205,6 +210,7 @@ impl Work<'_> {
                 return;
             }
         }
+
         self.activate(copy, facts, observed, context);
     }
 
@@ -243,6 +249,7 @@ impl Work<'_> {
             }
             return;
         };
+
         if given.right == Right::None && postgres::needs_lease(observed, context.database) && !is_quiet(observed) {
             return self.fence_without_lease(facts, Some((copy, context)), observed);
         }
@@ -250,6 +257,7 @@ impl Work<'_> {
         if !has_stopped(observed, context.database) {
             return;
         }
+
         // The database stops last, so that the other pods can finish their writes.
         let running = fence::spared(facts, context.database);
         if running.is_some_and(|database| !self.hand_over(copy, database, observed, context)) {
@@ -258,6 +266,7 @@ impl Work<'_> {
         if copy.is_exclusive() && given.quiet < SETTLE {
             return;
         }
+
         if facts.stopped < copy.epoch {
             let facts = Facts { stopped: copy.epoch, fenced: true, standby: running.is_some(), ..facts.clone() };
             let object = std::sync::Arc::new(base::namespace(&facts));

@@ -55,10 +55,12 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredOb
     if matches!(copy.role, DesiredRole::Gone { .. }) {
         return Ok(Vec::new());
     }
+
     let mut manifests = manifest::read(copy, context.cluster)?;
     manifests.sort_by_key(|manifest| {
         (pods::rank(&manifest.key.kind, manifest.key.namespace.is_none()), manifest.key.clone())
     });
+
     let scaled = scaled(&manifests);
     let standby = copy.role == DesiredRole::Standby;
     let desired =
@@ -73,6 +75,7 @@ pub fn render(copy: &DesiredCopy, context: &Context<'_>) -> Result<Vec<DesiredOb
         DesiredObject { original, ..object(manifest, references, copy, context, &scaled) }
     });
     let mut objects: Vec<DesiredObject> = objects.collect();
+
     let workload = copy.workload.as_str();
     let secrets = copy.secrets.iter().filter_map(|secret| secret.object(workload));
     objects =
@@ -124,6 +127,7 @@ fn object(
     let references = references.filter(|_| !keeps_image);
     let lacks = lacks.or_else(|| references.and_then(|references| references.write(&key.kind, &mut body).err()));
     let lacks = lacks.or_else(|| database?.lacks().map(str::to_owned));
+
     if key.namespace.is_some() {
         body["metadata"]["namespace"] = copy.workload.as_str().into();
     }
@@ -131,6 +135,7 @@ fn object(
     if let Some(annotations) = body["metadata"]["annotations"].as_object_mut() {
         annotations.remove(names::TAKE_OVER);
     }
+
     let replica_label = Role::label(&body);
     let mut yields = ignored(&body);
     if scaled.contains(&(key.kind.kind.clone(), key.name.clone())) {
@@ -144,6 +149,7 @@ fn object(
         // copy is removed.
         spec.remove("ttlSecondsAfterFinished");
     }
+
     if let Some(template) = pods::template_mut(&key.kind, &mut body) {
         activate(template, replica_label, copy, context);
         // Immutable objects are not recreated when a secret changes, because a Job would run again.
@@ -151,6 +157,7 @@ fn object(
             template["metadata"]["annotations"][names::SECRETS] = secret::stamps(&copy.secrets).into();
         }
     }
+
     let object = Object { yields, ..Object::seal(key, Origin::Manifest, body) };
     DesiredObject { take_over, defined_by, lacks, ..DesiredObject::of(object) }
 }
@@ -182,6 +189,7 @@ fn activate(template: &mut Value, replica_label: Option<&str>, copy: &DesiredCop
     if !template["metadata"]["annotations"].is_object() {
         template["metadata"]["annotations"] = Value::Object(serde_json::Map::new());
     }
+
     if let Some(label) = replica_label {
         if !template["metadata"]["labels"].is_object() {
             template["metadata"]["labels"] = Value::Object(serde_json::Map::new());
@@ -190,6 +198,7 @@ fn activate(template: &mut Value, replica_label: Option<&str>, copy: &DesiredCop
     } else {
         template["metadata"]["annotations"][names::EPOCH] = copy.epoch.to_string().into();
     }
+
     if copy.fence() == Some(FenceLevel::Guard) {
         guard::inject(template, copy, context.settings);
     }

@@ -88,6 +88,7 @@ impl ClusterFixture {
             "v1/ResourceQuota",
         ];
         let cluster = ["rbac.authorization.k8s.io/v1/ClusterRole", "apiextensions.k8s.io/v1/CustomResourceDefinition"];
+
         let scopes = namespaced.map(|kind| (kind, Scope::Namespaced)).into_iter();
         let scopes = scopes.chain(cluster.map(|kind| (kind, Scope::Cluster)));
         Self {

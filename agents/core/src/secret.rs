@@ -139,17 +139,20 @@ pub fn in_data(kind: &ApiKind, body: &mut Value) {
             text.retain(|c| !matches!(c, '\r' | '\n'));
         }
     }
+
     let mut data = match &body[binary] {
         Value::Null => Map::new(),
         Value::Object(data) => data.clone(),
         _ => return,
     };
+
     let texts = body["stringData"].as_object().filter(|_| binary == "data");
     // Values that are not strings stay where they are, so that the error names the right field.
     let Some(texts) = texts.filter(|texts| texts.values().all(Value::is_string)) else { return };
     for (key, text) in texts {
         data.insert(key.clone(), BASE64.encode(text.as_str().unwrap_or_default().as_bytes()).into());
     }
+
     if let Some(secret) = body.as_object_mut() {
         secret.remove("stringData");
         secret.insert(binary.to_owned(), Value::Object(data));

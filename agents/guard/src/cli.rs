@@ -55,6 +55,7 @@ fn guarded(arguments: impl Iterator<Item = OsString>) -> ExitCode {
     if rest.next_if(|one| one == "--").is_none() {
         return wrong("put the program after --");
     }
+
     let config = match Config::read(|name| std::env::var(name).ok(), any_process, rest.collect()) {
         Ok(config) => config,
         Err(error) => {
@@ -62,6 +63,7 @@ fn guarded(arguments: impl Iterator<Item = OsString>) -> ExitCode {
             return ExitCode::from(WRONG);
         }
     };
+
     match run(config) {
         Ok(code) => ExitCode::from(code),
         Err(error) => {

@@ -134,9 +134,11 @@ impl Supervisor {
             }
             Advice::End { deadline } => return Ok(Some(End::Lease { kill: self.kill_at(tick, deadline) })),
         }
+
         if tick >= self.next_question {
             wake = self.ask()?;
         }
+
         self.wait(wake)?;
         self.listen();
         self.signalled()
@@ -232,8 +234,10 @@ impl Supervisor {
             self.explain();
             return Ok(NO_LEASE);
         };
+
         program.signal(self.config.stop_signal);
         self.say("lease ending; stopping the program");
+
         loop {
             if self.program.as_mut().and_then(Program::reap).is_some() || now()? >= kill {
                 break;
@@ -246,6 +250,7 @@ impl Supervisor {
                 }
             }
         }
+
         self.sweep()?;
         self.explain();
         Ok(NO_LEASE)

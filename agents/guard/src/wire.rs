@@ -97,12 +97,14 @@ pub fn encode_answer(
         Err(Denied::NotHere { .. }) => (2, 0),
         Err(Denied::NoLease) => (3, 0),
     };
+
     let mut bytes = [0; ANSWER];
     bytes[..5].copy_from_slice(ANSWERS);
     bytes[5] = what;
     bytes[6..14].copy_from_slice(&question.guard.to_be_bytes());
     bytes[14..22].copy_from_slice(&question.nonce.0.to_be_bytes());
     bytes[22..30].copy_from_slice(&millis.to_be_bytes());
+
     if let Some(signature) = sign(&signed(question, what, millis)) {
         bytes[30..].copy_from_slice(&signature);
     }
@@ -117,12 +119,14 @@ pub fn decode_answer(bytes: &[u8], own: &Question, key: Option<&VerifyingKey>) -
     if number(bytes, 6) != own.guard {
         return Err(WireError::Foreign);
     }
+
     let question = Question { nonce: Nonce(number(bytes, 14)), ..own.clone() };
     let (what, remaining) = (bytes[5], number(bytes, 22));
     if let Some(key) = key {
         let signature = Signature::from_slice(&bytes[30..]).map_err(|_| WireError::Signature)?;
         key.verify(&signed(&question, what, remaining), &signature).map_err(|_| WireError::Signature)?;
     }
+
     match what {
         1 => Ok(Answer::Granted(Grant { question, remaining })),
         2 => Ok(Answer::NotHere),

@@ -89,16 +89,19 @@ impl Server {
         most: usize,
     ) -> Result<Vec<u8>, KubeError> {
         let As::Workload(workload) = who else { return self.repeated(what, &request, most).await };
+
         let mut request = request;
         let account = format!("system:serviceaccount:{workload}:{}", names::SERVICE_ACCOUNT);
         // A workload's name has only letters, digits and hyphens.
         let account = HeaderValue::from_str(&account);
         let account = account.map_err(|why| KubeError::Answer { what: what.to_owned(), why: why.to_string() })?;
         request.headers_mut().insert(HeaderName::from_static("impersonate-user"), account);
+
         let mut last = match self.repeated(what, &request, most).await {
             Err(error) if error.lacks_right() => error,
             done => return done,
         };
+
         self.bind(workload).await?;
         for pause in BINDING_PAUSES {
             tokio::time::sleep(Duration::from_millis(pause)).await;
@@ -153,6 +156,7 @@ impl Server {
         let what = format!("listing {path}");
         let mut all = Vec::new();
         let mut from = String::new();
+
         for _ in 0..MAX_PAGES {
             let mut params = ListParams::default().limit(PAGE);
             params.label_selector = labels.map(str::to_owned);
@@ -160,6 +164,7 @@ impl Server {
                 params = params.continue_token(&from);
             }
             let request = built(&what, kube::core::Request::new(path).list(&params))?;
+
             let mut page: Value = match self.call(who, &what, request).await {
                 // The store no longer has the version at which the list began, so the list starts again.
                 Err(KubeError::Refused { code: 410, .. }) if !from.is_empty() => {
@@ -168,6 +173,7 @@ impl Server {
                 }
                 page => page?,
             };
+
             if let Value::Array(items) = page["items"].take() {
                 all.extend(items);
             }
@@ -176,6 +182,7 @@ impl Server {
                 _ => return Ok(all),
             }
         }
+
         Err(KubeError::Answer { what, why: "the list has too many pages".to_owned() })
     }
 }

@@ -63,6 +63,7 @@ pub async fn connect(connection: &Connection) -> Result<Client, ConnectError> {
         }
         None => Config::incluster().map_err(|error| ConnectError::NoPod(crate::error::chain(&error)))?,
     };
+
     // Only `api.rs` decides about retries. A watch without data for longer than the interval of its bookmarks is broken,
     // and is resumed. The time for which a connection was idle before a request does not count.
     let mut config = config;
@@ -70,6 +71,7 @@ pub async fn connect(connection: &Connection) -> Result<Client, ConnectError> {
     let url = config.cluster_url.to_string();
     let builder = ClientBuilder::try_from(config);
     let builder = builder.map_err(|error| ConnectError::Client { url, why: crate::error::chain(&error) })?;
+
     let warnings = Arc::new(Warnings::default());
     Ok(builder.with_layer(&MapResponseLayer::new(move |response| warnings.log(response))).build())
 }
@@ -119,6 +121,7 @@ fn in_use(mut file: Kubeconfig, connection: &Connection) -> Result<Kubeconfig, S
     file.contexts.retain(|context| context.name == name);
     let context = file.contexts.first().and_then(|context| context.context.clone());
     let context = context.ok_or_else(|| format!("it has no context {name:?}"))?;
+
     file.clusters.retain(|cluster| cluster.name == context.cluster);
     if file.clusters.is_empty() {
         return Err(format!(
@@ -126,11 +129,13 @@ fn in_use(mut file: Kubeconfig, connection: &Connection) -> Result<Kubeconfig, S
             context.cluster
         ));
     }
+
     let user = context.user.unwrap_or_default();
     file.auth_infos.retain(|other| other.name == user);
     let Some(found) = file.auth_infos.first_mut() else {
         return Err(format!("context {name:?} refers to user {user:?}, which the file does not contain"));
     };
+
     if let Some(token) = &connection.token_file {
         let with = found.auth_info.get_or_insert_default();
         (with.token, with.token_file) = (None, Some(token.display().to_string()));
@@ -154,6 +159,7 @@ fn settled(file: Kubeconfig) -> Result<Kubeconfig, String> {
             }
         }
     }
+
     let certificate = value["users"][0]["user"]["client-certificate-data"].as_str().unwrap_or_default();
     let pem = BASE64.decode(certificate.as_bytes()).unwrap_or_default();
     if let Ok((_, pem)) = parse_x509_pem(&pem)
@@ -166,6 +172,7 @@ fn settled(file: Kubeconfig) -> Result<Kubeconfig, String> {
              -req -extfile)"
         ));
     }
+
     serde_json::from_value(value).map_err(odd)
 }
 
@@ -204,6 +211,7 @@ fn check(file: &Kubeconfig, own_token: bool) -> Result<(), String> {
             return Err(format!("user {:?} uses {field}, which refers to another file; {INLINE}", user.name));
         }
     }
+
     for cluster in &file.clusters {
         let Some(at) = &cluster.cluster else { continue };
         if at.insecure_skip_tls_verify == Some(true) {
@@ -234,6 +242,7 @@ fn check(file: &Kubeconfig, own_token: bool) -> Result<(), String> {
             ));
         }
     }
+
     Ok(())
 }
 

@@ -32,6 +32,7 @@ pub async fn read(
     else {
         return Ok(DatabaseReading::default());
     };
+
     let name = service_name(data);
     let metrics = tokio::time::timeout(timeout, metrics(server, workload, &pod));
     let (metrics, service) = futures::join!(metrics, server.get(As::Workload(workload), &services, &name));
@@ -39,6 +40,7 @@ pub async fn read(
         Ok(read) => read.map_err(|error| error.to_string()),
         Err(_) => Err(format!("the API server gets no metrics from port {METRICS_PORT} of its pod")),
     };
+
     Ok(DatabaseReading { pod: Some(pod), metrics: Some(metrics), service: service? })
 }
 

@@ -133,10 +133,12 @@ impl KubeDriver {
         which: impl Fn(&str) -> bool,
     ) -> Result<(), KubeError> {
         let NamespaceState::Ours(namespace) = self.namespace(workload).await? else { return Ok(()) };
+
         // Parallel workloads need no receipts, so their pods need no finalizer.
         let confirm = namespace.live["metadata"]["labels"][names::FENCE] != "parallel";
         let path = format!("/api/v1/namespaces/{workload}/pods");
         let listed = self.objects.server.list(As::Agent, &path, None).await?;
+
         let seconds = (grace / 1_000).max(1);
         let mut each = Vec::new();
         for pod in listed.iter().filter(|pod| pod["metadata"]["name"].as_str().is_some_and(&which)) {
@@ -144,6 +146,7 @@ impl KubeDriver {
         }
         let done: Vec<Result<(), KubeError>> =
             futures::stream::iter(each).buffer_unordered(crate::objects::MAX_PARALLEL).collect().await;
+
         // Fail only after all pods were tried.
         done.into_iter().collect()
     }

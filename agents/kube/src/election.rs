@@ -69,6 +69,7 @@ impl Election {
                         _ => Instant::now(),
                     };
                     seen = Some((version, since));
+
                     if (holder(found.as_ref()).is_none() || since.elapsed() >= LEASE_DURATION) && self.take(found).await
                     {
                         return;
@@ -77,6 +78,7 @@ impl Election {
                 // If the API server does not answer, that does not show whether the holder still runs.
                 None => seen = None,
             }
+
             sleep(RENEW_INTERVAL).await;
         }
     }
@@ -134,6 +136,7 @@ impl Election {
             lease_transitions: Some(before.lease_transitions.unwrap_or(0).saturating_add(i32::from(!continues))),
             ..LeaseSpec::default()
         };
+
         let is_new = found.is_none();
         // The write contains the version that was found, so the API server refuses it if the object has changed.
         let new = || ObjectMeta { name: Some(NAME.to_owned()), ..ObjectMeta::default() };
@@ -141,6 +144,7 @@ impl Election {
         if let Ok(text) = fs::read_to_string(&self.shared).await {
             metadata.annotations.get_or_insert_default().insert(SHARED.to_owned(), text);
         }
+
         let (lease, params) = (Lease { metadata, spec: Some(spec) }, PostParams::default());
         let written = async {
             if is_new {
@@ -149,6 +153,7 @@ impl Election {
                 self.leases.replace(NAME, &params, &lease).await
             }
         };
+
         match timeout(REQUEST_TIMEOUT, written).await {
             Ok(Ok(lease)) => {
                 self.held = Some(lease);

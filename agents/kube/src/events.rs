@@ -31,6 +31,7 @@ fn event(event: &Value) -> ClusterEvent {
     let text = |field: &str| event[field].as_str().unwrap_or_default().to_owned();
     let about = &event["involvedObject"];
     let part = |field: &str| about[field].as_str().unwrap_or_default();
+
     ClusterEvent {
         time: time.and_then(|time| u64::try_from(time.as_millisecond()).ok()).unwrap_or(0),
         warning: event["type"] == "Warning",

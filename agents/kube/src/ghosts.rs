@@ -59,11 +59,13 @@ impl Ghosts {
         for node in nodes.iter().filter(|node| !node.boot.is_empty()) {
             self.boots.insert(node.name.clone(), node.boot.clone());
         }
+
         let boots = &self.boots;
         let rebooted = |ghost: &Ghost| match (&ghost.boot, boots.get(&ghost.node)) {
             (Some(then), Some(now)) => then != now,
             _ => false,
         };
+
         let mut freed = Vec::new();
         self.by_namespace.retain(|namespace, ghosts| {
             let before = ghosts.len();

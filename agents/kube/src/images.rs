@@ -147,6 +147,7 @@ impl<T: Task> Images<T> {
         let now = Instant::now();
         let mut entries = self.asker.entries();
         entries.retain(|_, entry| entry.again.is_none_or(|again| now < again + MAX_PAUSE));
+
         let mut answers = Answers::new();
         for question in questions {
             let key = (workload.clone(), question.clone());
@@ -161,10 +162,12 @@ impl<T: Task> Images<T> {
                 while tasks.try_join_next().is_some() {}
                 tasks.spawn(Arc::clone(&self.asker).ask(key));
             }
+
             let late = || Err(format!("no result after {} s; still waiting", ANSWER_TIMEOUT.as_secs()));
             let said = entry.said.clone().or_else(|| (now > entry.asked + ANSWER_TIMEOUT).then(late));
             answers.extend(said.map(|said| (question.clone(), said)));
         }
+
         answers
     }
 }
@@ -179,6 +182,7 @@ impl<T: Task> Asker<T> {
         if let Err(why) = &said {
             tracing::warn!(%workload, image = question.image, why, "{}", T::FAILURE);
         }
+
         let mut entries = self.entries();
         if let Some(entry) = entries.get_mut(&key) {
             let pause = if said.is_ok() {
@@ -190,6 +194,7 @@ impl<T: Task> Asker<T> {
             entry.again = Some(Instant::now() + pause.max(wait));
             entry.said = Some(said);
         }
+
         drop(entries);
         self.watched.changes.mark(workload);
     }
@@ -210,11 +215,13 @@ impl<T: Task> Asker<T> {
         let who = As::Workload(workload);
         let of_namespace = |kind: &str| format!("/api/v1/namespaces/{workload}/{kind}");
         let failed = |error: crate::KubeError| error.to_string();
+
         let mut names = question.pull_secrets.clone();
         if names.is_empty() {
             let account = self.server.get(who, &of_namespace("serviceaccounts"), &question.service_account).await;
             names = answers::names(&account.map_err(failed)?.unwrap_or_default()["imagePullSecrets"]);
         }
+
         let mut found = Vec::new();
         for pause in [1; TRIES] {
             found.clear();
@@ -226,6 +233,7 @@ impl<T: Task> Asker<T> {
             }
             tokio::time::sleep(Duration::from_secs(pause)).await;
         }
+
         Ok(found)
     }
 

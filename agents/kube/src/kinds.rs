@@ -87,6 +87,7 @@ fn all(found: &Discovery) -> KindTable {
         let by_kind = |(resource, _): (ApiResource, _)| (resource.kind, resource.version);
         let mut preferred: BTreeMap<String, String> = group.resources_by_stability().into_iter().map(by_kind).collect();
         preferred.extend(group.recommended_resources().into_iter().map(by_kind));
+
         for version in group.versions() {
             for (resource, can) in group.versioned_resources(version) {
                 let kind = ApiKind {
@@ -104,6 +105,7 @@ fn all(found: &Discovery) -> KindTable {
             }
         }
     }
+
     known
 }
 

@@ -20,6 +20,7 @@ pub async fn read(objects: &Objects, query: &LogQuery) -> Result<Vec<LogLine>, K
     let workload = &query.workload;
     let path = format!("/api/v1/namespaces/{workload}/pods");
     let pods = objects.server.list(As::Agent, &path, None).await?;
+
     let mut lines = Vec::new();
     for pod in &pods {
         let Some(name) = pod["metadata"]["name"].as_str() else { continue };
@@ -30,6 +31,7 @@ pub async fn read(objects: &Objects, query: &LogQuery) -> Result<Vec<LogLine>, K
             if query.container.as_deref().is_some_and(|wanted| wanted != container) {
                 continue;
             }
+
             let uri = uri(&format!("{path}/{name}"), container, query);
             let what = format!("reading the log of {workload}/{name}, container {container}");
             let request = Request::get(&uri).body(Vec::new()).map_err(kube::core::request::Error::BuildRequest);
@@ -40,6 +42,7 @@ pub async fn read(objects: &Objects, query: &LogQuery) -> Result<Vec<LogLine>, K
                 Err(KubeError::Refused { code: 400 | 404, .. }) => continue,
                 Err(error) => return Err(error),
             };
+
             // Programs may write bytes that are not UTF-8.
             let text = String::from_utf8_lossy(whole_lines(&written));
             let read = text.lines().map(|text| line(name, container, text));
@@ -48,6 +51,7 @@ pub async fn read(objects: &Objects, query: &LogQuery) -> Result<Vec<LogLine>, K
                 .extend(read.filter(|line| query.since.is_none_or(|since| line.time.is_none_or(|time| time >= since))));
         }
     }
+
     Ok(lines)
 }
 

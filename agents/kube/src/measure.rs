@@ -32,10 +32,12 @@ pub async fn measure(objects: &Objects, watched: &Watched) -> Result<Measured, K
     let listed = server.list(As::Agent, "/api/v1/nodes", None).await?;
     let nodes: Vec<nodes::Node> = listed.iter().map(nodes::read).collect();
     watched.nodes(&nodes);
+
     let ours: BTreeSet<String> = watched.ours().iter().map(ToString::to_string).collect();
     let classes = server.list(As::Agent, &format!("{STORAGE}/storageclasses"), None).await?;
     let ingress = server.list(As::Agent, "/apis/networking.k8s.io/v1/ingressclasses", None).await?;
     let storage = storage(objects, &classes, &ours).await?;
+
     // Pods on nodes that do not accept workloads do not use capacity of the other nodes.
     let counts = |name: &str| nodes.iter().any(|node| node.open && node.name == name);
     let foreign = match watched.foreign(counts) {
@@ -44,10 +46,12 @@ pub async fn measure(objects: &Objects, watched: &Watched) -> Result<Measured, K
     };
     let open = nodes.iter().filter(|node| node.open);
     let allocatable = open.fold(Amounts::default(), |sum, node| sum.plus(&node.allocatable));
+
     let (ready, impairment) = nodes::judge(&nodes);
     let impairment =
         [impairment, objects.unread.told(&known)].into_iter().filter(|text| !text.is_empty()).collect::<Vec<_>>();
     let impairment: String = impairment.join("; ").chars().take(500).collect();
+
     let observation = Observation {
         measured: 0,
         kubernetes,
@@ -124,6 +128,7 @@ async fn storage(objects: &Objects, classes: &[Value], ours: &BTreeSet<String>) 
     } else {
         left.iter().fold(0u64, |sum, one| sum.saturating_add(bytes(&one["capacity"])))
     };
+
     let (mut all, mut foreign) = (free, 0u64);
     for volume in objects.server.list(As::Agent, "/api/v1/persistentvolumes", None).await? {
         let size = bytes(&volume["spec"]["capacity"]["storage"]);
@@ -133,5 +138,6 @@ async fn storage(objects: &Objects, classes: &[Value], ours: &BTreeSet<String>) 
             foreign = foreign.saturating_add(size);
         }
     }
+
     Ok(Storage { all, foreign })
 }

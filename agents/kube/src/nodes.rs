@@ -25,6 +25,7 @@ pub fn read(node: &Value) -> Node {
     let conditions = node["status"]["conditions"].as_array().map_or(&[][..], Vec::as_slice);
     let condition = |kind: &str| conditions.iter().find(|condition| condition["type"] == kind);
     let ready = condition("Ready").is_some_and(|condition| condition["status"] == "True");
+
     let mut trouble = Vec::new();
     if !ready {
         let why = condition("Ready").and_then(|condition| condition["reason"].as_str()).unwrap_or("no condition Ready");
@@ -35,9 +36,11 @@ pub fn read(node: &Value) -> Node {
             trouble.push(pressure.to_owned());
         }
     }
+
     let taints = node["spec"]["taints"].as_array().map_or(&[][..], Vec::as_slice);
     let kept = taints.iter().any(|taint| taint["effect"] == "NoSchedule" || taint["effect"] == "NoExecute");
     let cordoned = node["spec"]["unschedulable"] == true;
+
     Node {
         trouble: if trouble.is_empty() { String::new() } else { format!("node {name}: {}", trouble.join(", ")) },
         boot: node["status"]["nodeInfo"]["bootID"].as_str().unwrap_or_default().to_owned(),

@@ -183,10 +183,12 @@ impl Objects {
         if !live["metadata"]["deletionTimestamp"].is_null() {
             return Ok(());
         }
+
         let text = |field: &str| live["metadata"][field].as_str().map(str::to_owned);
         // Delete exactly the object whose label was read, and not one that was taken over or replaced in the meantime.
         let preconditions = Some(Preconditions { uid: text("uid"), resource_version: text("resourceVersion") });
         let params = DeleteParams { preconditions, propagation_policy: Some(with), ..DeleteParams::default() };
+
         self.applied.forget(key);
         let what = format!("removing {key}");
         let request = kube::core::Request::new(path).delete(&key.name, &params);
@@ -206,6 +208,7 @@ impl Objects {
         has_namespace: bool,
     ) -> Result<ObservedObjects, KubeError> {
         let known = self.known().await?;
+
         let mut lists = Vec::new();
         let sweeps = has_namespace && self.sweeps(workload);
         for (kind, found) in known.iter().filter(|(kind, found)| found.listable && found.preferred && !skipped(kind)) {
@@ -223,6 +226,7 @@ impl Objects {
         }
         let lists: Vec<(ApiKind, Result<_, String>)> =
             futures::stream::iter(lists).buffer_unordered(MAX_PARALLEL).try_collect().await?;
+
         let mut found = ObservedObjects::default();
         for (kind, read) in lists {
             match read {
@@ -230,12 +234,14 @@ impl Objects {
                 Err(why) => drop(found.unread.insert(kind, why)),
             }
         }
+
         for key in found.objects.keys().filter(|key| key.namespace.is_some()) {
             self.remember(workload, &key.kind, Scope::Namespaced);
         }
         if sweeps {
             self.lock_namespaced().entry(workload.clone()).or_default().swept = Some(Instant::now());
         }
+
         self.add_foreign(workload, wanted, &known, has_namespace, &mut found).await?;
         Ok(found)
     }
@@ -313,6 +319,7 @@ impl Objects {
                 looks.push(async move { Ok::<_, KubeError>((key, self.reading(&key.kind, look).await?)) });
             }
         }
+
         let read: Vec<_> = futures::stream::iter(looks).buffer_unordered(MAX_PARALLEL).try_collect().await?;
         for (key, read) in read {
             match read {
@@ -322,6 +329,7 @@ impl Objects {
                 Err(why) => drop(found.unread.insert(key.kind.clone(), why)),
             }
         }
+
         Ok(())
     }
 
@@ -345,6 +353,7 @@ impl Objects {
         let known = self.known().await?;
         let sweeps = is_due(self.lock_cluster().swept);
         let traced = self.lock_cluster().kinds.clone();
+
         let mut lists = Vec::new();
         for (kind, found) in known.iter() {
             let is_traced = traced.iter().any(|other| same_kind(other, kind));
@@ -358,11 +367,13 @@ impl Objects {
         }
         let found: Vec<(ApiKind, Vec<Value>)> =
             futures::stream::iter(lists).buffer_unordered(MAX_PARALLEL).try_collect().await?;
+
         let mut trace = self.lock_cluster();
         trace.kinds.extend(found.iter().filter(|(_, items)| !items.is_empty()).map(|(kind, _)| kind.clone()));
         if sweeps {
             trace.swept = Some(Instant::now());
         }
+
         let labels = found.iter().flat_map(|(_, items)| items).filter_map(|item| label(item));
         Ok(labels.filter_map(|name| WorkloadName::new(name).ok()).collect())
     }

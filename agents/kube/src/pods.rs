@@ -109,6 +109,7 @@ fn container_trouble(container: &Value) -> Option<String> {
             _ => what,
         });
     }
+
     let ended = &container["state"]["terminated"];
     match ended["exitCode"].as_i64() {
         None | Some(0) => None,

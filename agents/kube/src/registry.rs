@@ -163,6 +163,7 @@ impl Registries {
         let Some(index) = manifest["manifests"].as_array() else {
             return Ok(self.config_of(&mut repository, &manifest).await?.said);
         };
+
         for digest in platform::fitting(index, architectures) {
             let manifest = repository.manifest(digest).await?.json()?;
             let config = self.config_of(&mut repository, &manifest).await?;
@@ -171,6 +172,7 @@ impl Registries {
                 return Ok(config.said);
             }
         }
+
         Err(RegistryError::Platform(architectures.iter().cloned().collect::<Vec<_>>().join(", ")))
     }
 
@@ -202,10 +204,12 @@ impl Registries {
         let Some(digest) = manifest["config"]["digest"].as_str() else {
             return Err(repository.unusable("the manifest refers to no configuration"));
         };
+
         let known = self.remembered().get(digest).cloned();
         if let Some(config) = known {
             return Ok(config);
         }
+
         let config = repository.read("blobs", digest).await?.json()?;
         let words = |field: &str| {
             let words = config["config"][field].as_array().into_iter().flatten();
@@ -219,6 +223,7 @@ impl Registries {
         };
         let text = |field: &str| config[field].as_str().unwrap_or_default().to_owned();
         let config = PlatformConfig { said, os: text("os"), architecture: text("architecture") };
+
         let mut configs = self.remembered();
         if configs.len() >= MAX_CONFIGS {
             configs.clear();

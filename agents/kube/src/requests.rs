@@ -21,6 +21,7 @@ pub fn of_pod(spec: &Value) -> Amounts {
             starting = larger(&starting, &beside.plus(&asks));
         }
     }
+
     let mut asks = larger(&running, &starting);
     let whole = &spec["resources"]["requests"];
     if !whole["cpu"].is_null() {
@@ -29,6 +30,7 @@ pub fn of_pod(spec: &Value) -> Amounts {
     if !whole["memory"].is_null() {
         asks.memory_bytes = amounts(whole).memory_bytes;
     }
+
     Amounts { pods: 1, ..asks.plus(&amounts(&spec["overhead"])) }
 }
 

@@ -44,6 +44,7 @@ pub async fn end(
     if pods::is_terminating(pod) && ends_soon {
         return Ok(());
     }
+
     // The API server does not accept a new finalizer once a pod is being deleted. A pod that never ran does not need one.
     if confirm && !pods::is_terminating(pod) && pods::is_bound(pod) && !pods::has_ended(pod) {
         // Delete the pod even if the finalizer could not be added, because the watch usually also shows how the pod ended.
@@ -53,6 +54,7 @@ pub async fn end(
             tracing::warn!(%workload, pod = name(pod), why, "cannot add the finalizer to a pod; deleting it without, so the proof of its end may come later");
         }
     }
+
     let what = format!("deleting the pod {workload}/{}", name(pod));
     let uid = pod["metadata"]["uid"].as_str().map(str::to_owned);
     let params = DeleteParams {
@@ -60,6 +62,7 @@ pub async fn end(
         preconditions: Some(Preconditions { uid, resource_version: None }),
         ..DeleteParams::default()
     };
+
     let request = kube::core::Request::new(path(workload)).delete(name(pod), &params);
     match server.call::<Value>(As::Workload(workload), &what, built(&what, request)?).await {
         Ok(_) => Ok(()),
@@ -106,12 +109,14 @@ async fn change(
     let mut current = pod.clone();
     for _ in 0..TRIES {
         let Some(finalizers) = wanted(&current) else { return Ok(()) };
+
         let metadata = &current["metadata"];
         let body = json!({ "metadata": {
             "finalizers": finalizers, "uid": metadata["uid"], "resourceVersion": metadata["resourceVersion"],
         } });
         let patch = Patch::Merge(&body);
         let request = kube::core::Request::new(path(workload)).patch(name(pod), &PatchParams::default(), &patch);
+
         match server.call::<Value>(As::Workload(workload), &what, built(&what, request)?).await {
             Ok(_) => return Ok(()),
             Err(error) if error.is_missing() => return Ok(()),
@@ -123,6 +128,7 @@ async fn change(
             _ => return Ok(()),
         }
     }
+
     let why = "other programs keep changing the pod".to_owned();
     Err(KubeError::Answer { what, why })
 }

@@ -112,6 +112,7 @@ impl Watched {
             Event::Apply(pod) => table.apply(&pod),
             Event::Delete(pod) => table.remove(&pod),
         };
+
         drop(table);
         if let Some(workload) = changed {
             self.changes.mark(&workload);
@@ -137,6 +138,7 @@ impl Watched {
                 workload.into_iter().collect()
             }
         };
+
         drop(table);
         changed.iter().for_each(|workload| self.changes.mark(workload));
     }

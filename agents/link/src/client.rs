@@ -58,6 +58,7 @@ impl From<Status> for LinkError {
             }
             source = error.source();
         }
+
         match status.code() {
             Code::PermissionDenied | Code::FailedPrecondition | Code::InvalidArgument | Code::Unauthenticated => {
                 Self::Refused(reason)
@@ -212,9 +213,11 @@ impl Watch {
                 if commit.index < self.desired.index || commit.whole == self.began {
                     return Err(nonsense("received an outdated state, or one out of order"));
                 }
+
                 self.desired.index = commit.index;
                 self.desired.lease = serde_json::from_slice(&commit.lease).map_err(nonsense)?;
                 self.desired.cluster_kinds = serde_json::from_slice(&commit.cluster_kinds).map_err(nonsense)?;
+
                 let (changed, first) = (std::mem::take(&mut self.changed), !self.began);
                 self.began = true;
                 Ok(Some(Update { desired: self.desired.clone(), changed, first }))
@@ -284,6 +287,7 @@ impl Sent {
     pub(crate) fn difference(&mut self, desired: &Desired) -> Result<Vec<proto::WatchMessage>, serde_json::Error> {
         let message = |message| proto::WatchMessage { message: Some(message) };
         let mut messages = Vec::new();
+
         for (name, copy) in &desired.workloads {
             let before = self.copies.get(name);
             if before.is_none_or(|before| !Arc::ptr_eq(before, copy) && before != copy) {
@@ -293,12 +297,14 @@ impl Sent {
         for name in self.copies.keys().filter(|name| !desired.workloads.contains_key(*name)) {
             messages.push(message(watch_message::Message::Removed(name.to_string())));
         }
+
         messages.push(message(watch_message::Message::Commit(proto::Commit {
             index: desired.index,
             lease: serde_json::to_vec(&desired.lease)?,
             cluster_kinds: serde_json::to_vec(&desired.cluster_kinds)?,
             whole: !self.began,
         })));
+
         self.began = true;
         self.copies = desired.workloads.clone();
         Ok(messages)

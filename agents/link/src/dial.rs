@@ -94,6 +94,7 @@ impl Service<Uri> for Connector {
                 let first = turn % addresses.len();
                 addresses.rotate_left(first);
             }
+
             let line = match &target.who {
                 DialAs::Agent(credentials) => {
                     let expected = Expected::Domain(credentials.identity.id().trust_domain);
@@ -101,6 +102,7 @@ impl Service<Uri> for Connector {
                 }
                 DialAs::Nobody(pinned) => target.dialer.dial_pinned(&addresses, pinned, Alpn::H2, None).await?,
             };
+
             let is_node = line.peer().is_some_and(|peer| matches!(peer.id.subject, Subject::Node(_)));
             if !is_node {
                 let who = line.peer().map_or_else(|| "a stranger".to_owned(), |peer| peer.id.to_string());

@@ -116,11 +116,13 @@ impl<D: AgentService> Agent for Agents<D> {
             (true, false) => DesiredCopy::without_measuring,
             (true, true) => |_| None,
         };
+
         if have.len() > MAX_HAVE {
             return Err(Status::invalid_argument(format!("too many workloads; at most {MAX_HAVE} are allowed")));
         }
         let have: Result<BTreeSet<_>, _> = have.into_iter().map(WorkloadName::new).collect();
         let have = have.map_err(|error| Status::invalid_argument(error.to_string()))?;
+
         // Create a state only after the previous one was sent. So a slow agent receives fewer states, but each of them is
         // complete.
         let (sender, receiver) = mpsc::channel(64);
@@ -212,6 +214,7 @@ async fn push<D: AgentService>(
     let mut sent = Sent::default();
     let mut known = have;
     let mut desired = service.read(cluster, &known).await.map_err(status)?;
+
     loop {
         for copy in desired.workloads.values_mut() {
             if let Some(readable) = for_older_agent(copy) {
@@ -223,6 +226,7 @@ async fn push<D: AgentService>(
                 return Ok(());
             }
         }
+
         known.extend(sent.known().cloned());
         desired = tokio::select! {
             next = service.next(cluster, &known, desired.index) => next.map_err(status)?,

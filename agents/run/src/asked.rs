@@ -31,11 +31,13 @@ async fn once<D: Driver>(
     let mut questions = link.questions().await?;
     let answers = questions.answers();
     let mut running = JoinSet::new();
+
     loop {
         let (number, question) = questions.next().await?;
         while running.len() >= MAX_PARALLEL {
             running.join_next().await;
         }
+
         let (driver, answers, answering) = (driver.clone(), answers.clone(), answering.clone());
         running.spawn(async move {
             let found = find(&driver, question, &answering).await;

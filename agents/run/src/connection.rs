@@ -79,11 +79,13 @@ impl Connection {
         let addresses: Vec<Address> = enrolment.addresses.iter().map(|text| text.parse()).collect::<Result<_, _>>()?;
         let requester =
             Requester { enrolment, signer, clock, anchors, dialer: dialer.clone(), addresses: addresses.clone() };
+
         let (certified, key) = requester.request_without_certificate().await?;
         let anchors = match requester.reported(&certified).await {
             Some(reported) => reported,
             None => requester.anchors.known(&requester.enrolment.anchors).await,
         };
+
         let trust = Trust::new(requester.bundle(1, &anchors));
         let identity = LiveIdentity::from_pkcs8(chain(&certified), certified.anchor.into(), pkcs8(&key)?)?;
         let who = DialAs::Agent(TlsCredentials { trust: trust.clone(), identity: identity.clone() });

@@ -60,6 +60,7 @@ pub(crate) async fn sample<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outbo
     let (mut running, mut ticks) = (FuturesUnordered::new(), tokio::time::interval(SHORT_INTERVAL));
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let (driver, repeats) = (&*driver, Repeats::default());
+
     loop {
         tokio::select! {
             _ = ticks.tick() => {
@@ -101,6 +102,7 @@ fn due(shared: &Shared, all: &mut BTreeMap<WorkloadName, Watched>, room: usize) 
     all.retain(|name, watched| {
         watched.is_running || desired.workloads.get(name).is_some_and(|copy| copy.database.is_some())
     });
+
     let mut due = Vec::new();
     for copy in desired.workloads.values().filter(|copy| copy.database.is_some()) {
         let watched = all.entry(copy.workload.clone()).or_default();
@@ -112,6 +114,7 @@ fn due(shared: &Shared, all: &mut BTreeMap<WorkloadName, Watched>, room: usize) 
             due.push((watched.sampled, copy));
         }
     }
+
     due.sort_by_key(|(sampled, _)| *sampled);
     let start = |(_, copy): (Tick, &Arc<DesiredCopy>)| {
         let watched = all.entry(copy.workload.clone()).or_default();

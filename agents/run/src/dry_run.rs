@@ -49,25 +49,30 @@ async fn tried<D: Driver>(driver: &D, shared: &Arc<Shared>, asked: &ServerDryRun
         mirror: None,
         database: None,
     };
+
     let observed = driver.observe(&[(name.clone(), keys(&copy, &context))].into()).await;
     let observed = observed.map_err(|error| error.to_string())?;
     let observed = observed.get(name).ok_or("the cluster did not report which objects exist")?;
+
     let mirror = MirrorNeeds::of(&copy, observed, context.cluster, false).answered(&MirrorAnswers::new());
     let database = Database::of(&copy, observed, &shared.config.cluster, Seen::default());
     let context = Context { mirror: Some(&mirror), database: database.as_ref(), ..context };
     let wanted = objects(&copy, observed, &context).map_err(|unfit| unfit.to_string())?;
+
     match &observed.namespace {
         NamespaceState::Ours(_) => return each(driver, name, wanted).await,
         NamespaceState::Foreign => return Err(format!("the namespace {name} exists and does not belong to Verbund")),
         NamespaceState::Terminating { .. } => return Err(format!("the namespace {name} is still being removed")),
         NamespaceState::Absent => {}
     }
+
     // No other task touches the namespace until it is removed again. Fails if a copy is about to use it.
     let _aside = shared.set_aside(name)?;
     let tried = match make(driver, name, closed_namespace(&copy, context.settings)).await {
         Ok(()) => each(driver, name, wanted).await,
         Err(reason) => Err(reason),
     };
+
     if let Err(error) = driver.delete(name, &base::namespace_key(name.as_str())).await {
         tracing::warn!(namespace = %name, %error,
             "cannot delete the temporary namespace of a dry run; delete it with kubectl");

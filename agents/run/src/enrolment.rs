@@ -106,6 +106,7 @@ impl Enrolment {
                 return Err(EnrolmentError::Other { folder: folder.to_owned(), found, given });
             }
         }
+
         let keys = folder.join(KEYS);
         fs::create_dir_all(&keys).map_err(|source| io(&keys, source))?;
         if take(&from.join(KEY), &keys.join(KEY))? {
@@ -147,12 +148,14 @@ impl Enrolment {
         let path = folder.join(FILE);
         let io = |source| EnrolmentError::Io { path: path.clone(), source };
         let damaged = |reason: String| EnrolmentError::Damaged { path: path.clone(), reason };
+
         let length = fs::metadata(&path).map_err(io)?.len();
         if length > MAX_FILE {
             return Err(damaged(format!("it has {length} bytes; at most {MAX_FILE} are allowed")));
         }
         let enrolment: Self =
             serde_json::from_slice(&fs::read(&path).map_err(io)?).map_err(|error| damaged(error.to_string()))?;
+
         if enrolment.v != VERSION {
             return Err(damaged(format!(
                 "it has version {}, but this program supports version {VERSION}",

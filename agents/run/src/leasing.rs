@@ -22,6 +22,7 @@ pub(crate) async fn renew<U: Uplink>(shared: Arc<Shared>, uplink: U) {
     let mut ticks = tokio::time::interval(shared.config.renew);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut running = JoinSet::new();
+
     loop {
         tokio::select! {
             _ = ticks.tick() => {
@@ -59,6 +60,7 @@ async fn send_renewal<U: Uplink>(shared: &Shared, uplink: &U, renewal: &verbund_
             return false;
         }
     };
+
     while let Some(message) = answers.next().await {
         match message {
             Ok(message) => shared.handle_message(message),

@@ -39,12 +39,14 @@ impl Monitor {
         let now = self.shared.clock.tick();
         let since = |then: u64| Duration::from_millis(now.saturating_sub(then));
         let desired = self.shared.desired();
+
         let mut copies = BTreeMap::new();
         for copy in desired.iter().flat_map(|desired| desired.workloads.values()) {
             let Some(role) = role(copy) else { continue };
             let phase = self.outbox.phase_of(&copy.workload, copy.epoch);
             *copies.entry((role, phase.as_ref().map_or("pending", phase_name))).or_default() += 1;
         }
+
         let counts = &self.shared.counts;
         AgentStatus {
             lease: self.shared.lease_until().map(|until| Duration::from_millis(until.saturating_sub(now))),

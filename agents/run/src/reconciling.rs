@@ -83,6 +83,7 @@ impl<D: Driver> Reconciler<D> {
         let mut checks = FuturesUnordered::new();
         let mut under_way: BTreeMap<WorkloadName, Check> = BTreeMap::new();
         let (mut again, mut again_due) = (BTreeSet::new(), Instant::now());
+
         loop {
             let mut names = BTreeSet::new();
             tokio::select! {
@@ -104,6 +105,7 @@ impl<D: Driver> Reconciler<D> {
                     }
                 }
             }
+
             names.append(&mut self.shared.take_dirty());
             for name in names.into_iter().filter(|name| !self.shared.is_set_aside(name)) {
                 let stops = self.must_stop(&name);
@@ -114,6 +116,7 @@ impl<D: Driver> Reconciler<D> {
                     }
                     continue;
                 }
+
                 let (check, handle) = abortable(self.check(name.clone(), stops));
                 under_way.insert(name.clone(), Check { handle, stops, outdated: false });
                 checks.push(async move { (name, check.await) });
@@ -178,9 +181,11 @@ impl<D: Driver> Reconciler<D> {
         let _acting = if stops { None } else { Some(turns.acting.acquire().await) };
         let observing = if stops { &turns.observing_to_stop } else { &turns.observing };
         let observing = observing.acquire().await;
+
         let target = self.shared.target(&name);
         let observed = self.driver.observe(&[(name.clone(), self.keys(&target))].into()).await;
         drop(observing);
+
         match observed {
             Ok(observed) => match observed.get(&name) {
                 Some(observed) => self.act_on(&name, &target, observed).await,
@@ -228,26 +233,31 @@ impl<D: Driver> Reconciler<D> {
         if observed.namespace == NamespaceState::Absent {
             self.pauses.forget(name);
         }
+
         let right = self.shared.right();
         let here = &self.shared.config.cluster;
         let database =
             target.copy.as_deref().and_then(|copy| Database::of(copy, observed, here, self.shared.seen_database(copy)));
         let quiet = self.quiet_for(name, has_stopped(observed, database.as_ref()));
         let given = Given { right, quiet, floor: target.floor };
+
         let nothing = verbund_agent_core::Desired::nothing(self.shared.config.cluster.clone());
         let context = self.context(target.desired.as_deref().unwrap_or(&nothing), target);
         let images = target.copy.as_deref().map(|copy| self.images(copy, observed, context.cluster));
         let (images, mirror) = images.unwrap_or_default();
         let context = Context { images: Some(&images), mirror: Some(&mirror), database: database.as_ref(), ..context };
         let actions = reconcile(name, target.copy.as_deref(), observed, given, &context);
+
         // The owner's request to delete a database holds only for the one that exists now.
         if database.as_ref().is_some_and(Database::is_absent) {
             self.shared.forget_release(name);
         }
+
         let exclusive = target.copy.as_ref().is_some_and(|copy| copy.is_exclusive());
         let waits = target.copy.as_ref().is_some_and(|copy| copy.role == DesiredRole::Stopping);
         let mut rests = !waits && right != Right::Starting;
         let mut refused = None;
+
         let (fencing, others) = actions.split_at(actions.iter().take_while(|action| action.act.is_fencing()).count());
         if !fencing.is_empty() {
             rests = false;
@@ -255,6 +265,7 @@ impl<D: Driver> Reconciler<D> {
                 return false;
             }
         }
+
         for action in others {
             if exclusive && self.shared.right() != right {
                 tracing::info!(workload = %name,
@@ -264,6 +275,7 @@ impl<D: Driver> Reconciler<D> {
             if refused.is_some() && matches!(action.act, Act::Report { .. }) {
                 continue;
             }
+
             match self.carry_out(action, target).await {
                 Ok(Done::Unchanged) => {}
                 Ok(Done::Changed) => {
@@ -281,6 +293,7 @@ impl<D: Driver> Reconciler<D> {
                 }
             }
         }
+
         if let Some(reason) = refused {
             self.outbox.trouble(name, target.copy.as_deref(), &tellable(&reason, target));
         }
@@ -343,6 +356,7 @@ impl<D: Driver> Reconciler<D> {
             tracing::debug!(%workload, act = act_name(act), ?why, "acting in the cluster");
         }
         let failed = |error: D::Error| error.to_string();
+
         match act {
             Act::EnsureNamespace { objects } | Act::ForbidPods { objects } | Act::CutTraffic { objects } => {
                 if matches!(act, Act::EnsureNamespace { .. }) {
@@ -379,6 +393,7 @@ impl<D: Driver> Reconciler<D> {
                 return Ok(Done::Unchanged);
             }
         }
+
         Ok(Done::Changed)
     }
 
@@ -398,6 +413,7 @@ impl<D: Driver> Reconciler<D> {
         if pods::template_path(&object.key.kind).is_some() {
             self.note_epoch(workload, target);
         }
+
         let Err(error) = self.driver.apply(workload, object).await else {
             if let Why::Drifted { field } = why {
                 let seconds = self.pauses.repaired(workload, object);
@@ -410,6 +426,7 @@ impl<D: Driver> Reconciler<D> {
             }
             return Ok(Done::Changed);
         };
+
         let mut reason = error.to_string();
         if let Some(fallback) = &object.fallback
             && let Err(error) = self.driver.apply(workload, fallback).await
@@ -426,6 +443,7 @@ impl<D: Driver> Reconciler<D> {
             let annotation = names::REPLACE;
             reason = format!("{reason}. To replace the object, set the annotation {annotation}: \"true\"");
         }
+
         tracing::warn!(%workload, object = %object.key, reason = tellable(&reason, target),
             "the cluster rejected an object; retrying");
         self.pauses.refused(workload, object, &reason);

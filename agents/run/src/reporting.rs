@@ -223,6 +223,7 @@ pub(crate) async fn report<U: Uplink>(shared: Arc<Shared>, outbox: Arc<Outbox>, 
             tokio::time::sleep(BATCH_DELAY).await;
             continue;
         };
+
         let outcome: Result<Outcome, AuthorError> = author.submit(&report.command(&shared)).await;
         match outcome {
             Ok(Outcome::Accepted(_)) => outbox.reported(report),
@@ -257,6 +258,7 @@ pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outb
             Ok(Err(error)) => impaired(reported.as_ref(), &error.to_string()),
             Err(_) => impaired(reported.as_ref(), "no answer from its API server in time"),
         };
+
         if let Some(observation) = observation {
             let plain = Observation { measured: 0, ..observation };
             let age = shared.config.measurement_age;
@@ -265,6 +267,7 @@ pub(crate) async fn measure<D: Driver>(shared: Arc<Shared>, driver: Arc<D>, outb
                 reported = Some((plain, Instant::now()));
             }
         }
+
         let (measure, again) = (shared.config.measure, shared.config.again);
         let wait = match &reported {
             // Measure again soon, because nothing can be applied before the first measurement.

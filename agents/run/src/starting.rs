@@ -33,6 +33,7 @@ pub(crate) async fn register<U: Uplink>(shared: &Shared, author: &mut Author<U>)
             ),
             Err(error) => tracing::info!(%error, "cannot register this start yet; retrying"),
         }
+
         tokio::time::sleep(wait).await;
         wait = (wait * 2).min(MAX_DELAY);
     }

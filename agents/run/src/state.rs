@@ -135,6 +135,7 @@ impl Shared {
         let read = if update.first { Read::Linearizable { begun } } else { Read::Followed };
         inner.holder.as_mut().ok_or(AdoptError::NotRead)?.adopt(&desired, read)?;
         inner.grants.adopt(&desired);
+
         let before = inner.desired.take();
         let gone = before.iter().flat_map(|before| before.workloads.keys());
         let gone: Vec<_> = gone.filter(|name| !update.desired.workloads.contains_key(*name)).cloned().collect();
@@ -146,6 +147,7 @@ impl Shared {
         }) {
             inner.dirty.extend(update.desired.workloads.keys().cloned());
         }
+
         // A workload that comes back later, even under the same name, has a higher epoch.
         inner.floors.retain(|name, _| update.desired.workloads.contains_key(name));
         // Forget a request to clear up once the copy is back, so that its next move leaves its objects in place.
@@ -156,6 +158,7 @@ impl Shared {
         inner
             .released
             .retain(|name, _| update.desired.workloads.get(name).is_some_and(|copy| detached(copy).is_some()));
+
         inner.desired = Some(Arc::new(update.desired));
         drop(inner);
         self.work.notify_one();
@@ -169,6 +172,7 @@ impl Shared {
         let generation = inner.generation;
         // Only a holder sends renewals, so messages about them imply one.
         let Some(holder) = &mut inner.holder else { return };
+
         match message {
             RenewalMessage::Membership(membership) => holder.know(membership.id, membership.voters, now),
             // After a recovery, the same lease may be open, but the desired state here may come from lost entries (lease.md 8).
@@ -184,6 +188,7 @@ impl Shared {
                 tracing::debug!(voter = %refusal.voter, why = %refusal.why, "a voter refused to renew the lease");
             }
         }
+
         drop(inner);
         self.check_lease();
     }
@@ -279,9 +284,11 @@ impl Shared {
             }
             _ => copy,
         });
+
         let is_over = |holder| inner.grants.nothing_runs(workload, holder, now);
         let guarded = copy.as_ref().filter(|copy| copy.fence() == Some(FenceLevel::Guard));
         let over = guarded.filter(|_| inner.holder.as_ref().is_some_and(is_over)).map_or(0, |copy| copy.epoch);
+
         ReconcileTarget {
             copy,
             desired: inner.desired.clone(),
@@ -329,6 +336,7 @@ impl Shared {
             self.mark_all([workload.clone()]);
             return Ok(());
         }
+
         match copy {
             None => return Err("this agent has not read the desired state yet; try again in a moment".to_owned()),
             Some(Some(copy)) if !is_gone(copy) => {
@@ -337,6 +345,7 @@ impl Shared {
             // The desired state does not contain workloads that have no objects here.
             Some(_) => {}
         }
+
         inner.cleared.insert(workload.clone());
         inner.dirty.insert(workload.clone());
         drop(inner);

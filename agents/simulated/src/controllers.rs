@@ -21,11 +21,13 @@ impl World {
         let makers: Vec<ObjectKey> = space.objects.keys().filter(is_maker).cloned().collect();
         let orphans = |pod: &Pod| !makers.contains(&pod.maker);
         self.end_pods(workload, GRACE, orphans);
+
         for maker in &makers {
             self.make(workload, maker);
             self.write_status(workload, maker);
         }
         self.establish(workload);
+
         let Some(space) = self.spaces.get_mut(workload) else { return };
         if space.terminating && space.pods.is_empty() {
             space.namespace = None;
@@ -41,6 +43,7 @@ impl World {
         let Some(live) = self.spaces.get(workload).and_then(|space| space.objects.get(maker)).cloned() else { return };
         let revision = revision(maker, &live);
         let wanted = self.wanted(maker, &live);
+
         let of_maker = |pod: &&Pod| pod.maker == *maker && !pod.terminating;
         let space = self.spaces.get(workload);
         let current: Vec<&Pod> = space.into_iter().flat_map(|space| space.pods.values()).filter(of_maker).collect();
@@ -50,6 +53,7 @@ impl World {
         let unscheduled = current.iter().filter(|pod| pod.stage == Stage::Unscheduled).count();
         let names: Vec<String> =
             current.iter().filter(|pod| pod.revision == revision).map(|pod| pod.name.clone()).collect();
+
         if new < wanted {
             for _ in new..wanted {
                 if !self.start(workload, maker, &live, &revision) {
@@ -60,6 +64,7 @@ impl World {
             let surplus: Vec<String> = names.into_iter().skip(usize::try_from(wanted).unwrap_or(usize::MAX)).collect();
             self.end_pods(workload, GRACE, |pod| surplus.contains(&pod.name));
         }
+
         if ready >= wanted {
             self.end_pods(workload, GRACE, |pod| pod.maker == *maker && pod.revision != revision);
         }
@@ -86,6 +91,7 @@ impl World {
             self.note(workload, true, object, "FailedCreate", "exceeded quota: verbund");
             return false;
         }
+
         let template = pods::template(&maker.kind, live).cloned().unwrap_or(Value::Null);
         let (is_replica, is_standby_only) = (is_replica(&template), is_standby_only(&template));
         if space.namespace.as_deref().is_some_and(|live| !Facts::read(live).admits(is_replica)) {
@@ -93,6 +99,7 @@ impl World {
             self.note(workload, true, object, "FailedCreate", "Verbund has fenced this namespace");
             return false;
         }
+
         space.made += 1;
         let name = format!("{}-{}", maker.name, space.made);
         let annotations = &template["metadata"]["annotations"];
@@ -113,6 +120,7 @@ impl World {
             since: self.now,
             terminating: false,
         };
+
         space.pods.insert(name.clone(), pod);
         if let Err(error) = script {
             self.note(workload, true, format!("Pod/{name}"), "BadScript", &error.to_string());
@@ -138,12 +146,14 @@ impl World {
             (has.cpu_millis.saturating_sub(self.cpu), has.memory_bytes.saturating_sub(self.memory));
         let has_place = has.pods > self.pods;
         let (start, now) = (self.shape.start, self.now);
+
         let Some(pod) = self.spaces.get_mut(workload).and_then(|space| space.pods.get_mut(name)) else { return };
         if pod.cpu > cpu_left || pod.memory > memory_left || !has_place {
             self.starved.insert(workload.clone());
             self.note(workload, true, format!("Pod/{name}"), "FailedScheduling", "no node has enough capacity");
             return;
         }
+
         let (cpu, memory, script) = (pod.cpu, pod.memory, pod.script);
         pod.stage = if script.fail { Stage::NoImage } else { Stage::Starting };
         pod.since = now;
@@ -165,6 +175,7 @@ impl World {
         let ready = count(&|pod| pod.stage == Stage::Ready);
         let done = count(&|pod| pod.stage == Stage::Done);
         let seen = &live["metadata"]["generation"];
+
         let status = match maker.kind.kind.as_str() {
             "DaemonSet" => json!({ "observedGeneration": seen, "desiredNumberScheduled": self.shape.nodes,
                                    "updatedNumberScheduled": updated, "numberAvailable": ready }),
@@ -184,6 +195,7 @@ impl World {
             _ => json!({ "observedGeneration": seen, "replicas": all, "updatedReplicas": updated,
                          "readyReplicas": ready, "availableReplicas": ready }),
         };
+
         self.set_status(workload, maker, status);
     }
 

@@ -46,6 +46,7 @@ impl Pod {
             Stage::NoImage => "container: ImagePullBackOff: cannot pull the image",
             Stage::Starting | Stage::Ready | Stage::Done => "",
         };
+
         ObservedPod {
             name: self.name.clone(),
             epoch: self.epoch,

@@ -36,6 +36,7 @@ impl Space {
         if let Some(seen) = &self.seen {
             return seen.clone();
         }
+
         let namespace = match &self.namespace {
             None => NamespaceState::Absent,
             Some(_) if self.terminating => NamespaceState::Terminating { waits_for: "pods end".to_owned() },
@@ -51,6 +52,7 @@ impl Space {
             let since = if tampered { Since::Changed { field: "spec".to_owned() } } else { Since::Kept };
             (key.clone(), ObservedObject { live: live.clone(), since })
         };
+
         let seen = Arc::new(ObservedCopy {
             namespace,
             objects: ours.into_iter().map(observed).collect(),

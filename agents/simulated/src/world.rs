@@ -181,6 +181,7 @@ impl World {
     fn happen(&mut self, workload: &WorkloadName, name: &str, what: Happening) {
         let now = self.now;
         let Some(pod) = self.spaces.get_mut(workload).and_then(|space| space.pods.get_mut(name)) else { return };
+
         match what {
             Happening::Started if pod.stage == Stage::Starting => {
                 pod.stage = if pod.script.crash { Stage::Crashed } else { Stage::Ready };
@@ -208,8 +209,10 @@ impl World {
             }
             Happening::Started | Happening::Finished => return,
         }
+
         self.touch(workload);
         self.control(workload);
+
         // Capacity has become free, so try pods again that wait for it.
         if what != Happening::Started {
             for starved in std::mem::take(&mut self.starved) {
@@ -235,15 +238,18 @@ impl World {
         if space.namespace.is_none() && !is_namespace && object.key.namespace.is_some() {
             return Err(format!("the namespace {workload} does not exist"));
         }
+
         let before = if is_namespace { space.namespace.clone() } else { space.objects.get(&object.key).cloned() };
         let version = before.as_ref().and_then(|before| before["metadata"]["resourceVersion"].as_str());
         if object.expect.is_some() && object.expect.as_deref() != version {
             return Err(format!("{} has changed: expected version {:?}, found {version:?}", object.key, object.expect));
         }
+
         let same = |before: &Arc<Value>| before["metadata"]["annotations"][names::APPLIED] == object.digest.as_str();
         if before.as_ref().is_some_and(same) && !space.tampered.contains(&object.key) {
             return Ok((before, true));
         }
+
         let fixed = |(kind, field): &(&str, &str)| {
             let is = |before: &Arc<Value>| before["spec"][field] != object.body["spec"][field];
             object.key.kind.kind == *kind && before.as_ref().is_some_and(is)
@@ -251,6 +257,7 @@ impl World {
         if let Some((_, field)) = FIXED.iter().find(|one| fixed(one)) {
             return Err(format!("{}: spec.{field}: field is immutable", object.key));
         }
+
         Ok((before, false))
     }
 
@@ -261,6 +268,7 @@ impl World {
             // Applying an unchanged object is not a write, and is not reported by a watch. A real API server does the same.
             return Ok(());
         }
+
         let (number, now) = (self.number(), self.now);
         let space = self.spaces.entry(workload.clone()).or_default();
         space.tampered.remove(&object.key);
@@ -268,6 +276,7 @@ impl World {
             Some(live) => object.over(live, |_| true),
             None => object.body.clone(),
         };
+
         let spec = body["spec"].clone();
         let metadata = &mut body["metadata"];
         metadata["resourceVersion"] = number.to_string().into();
@@ -283,11 +292,13 @@ impl World {
         if object.key.kind.kind == "ResourceQuota" {
             body["status"] = json!({ "hard": body["spec"]["hard"] });
         }
+
         if object.key.is_namespace() {
             space.namespace = Some(Arc::new(body));
         } else {
             space.objects.insert(object.key.clone(), Arc::new(body));
         }
+
         self.touch(workload);
         self.control(workload);
         Ok(())
@@ -297,6 +308,7 @@ impl World {
         self.writes += 1;
         let Some(space) = self.spaces.get_mut(workload) else { return Ok(()) };
         let owned = |live: &Value| live["metadata"]["labels"][names::WORKLOAD] == workload.as_str();
+
         if key.is_namespace() {
             if space.namespace.as_ref().is_some_and(|live| !owned(live)) {
                 return Err(format!("{key} does not belong to workload {workload}"));
@@ -309,6 +321,7 @@ impl World {
             }
             space.objects.remove(&found);
         }
+
         self.touch(workload);
         self.control(workload);
         Ok(())

@@ -56,6 +56,7 @@ pub fn check_restated(headers: &HeaderMap, statement: &Statement) -> Result<(), 
             ));
         }
     }
+
     let wanted = match statement.precondition {
         None => (None, None),
         Some(Precondition::Version(version)) => (Some(format!("\"{version}\"")), None),
@@ -69,6 +70,7 @@ pub fn check_restated(headers: &HeaderMap, statement: &Statement) -> Result<(), 
             return Err(mismatch(ProblemKind::PreconditionMismatch, text, got, wanted));
         }
     }
+
     Ok(())
 }
 

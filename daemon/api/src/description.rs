@@ -48,14 +48,17 @@ pub fn finish(description: Description, kept: &[&str]) -> Value {
         let before = all.insert(name, schema);
         debug_assert!(before.is_none(), "two types are called {name}");
     }
+
     let mut plain = Plain::default();
     for (name, schema) in &all {
         plain.add(name, whole(schema, &all));
     }
+
     // Resources omit some fields of their values. Drop the schemas that only those fields use.
     let kept: Vec<Value> = kept.iter().map(|name| schema(name)).collect();
     let used = plain.used(&json!([paths, responses, kept]));
     plain.schemas.retain(|name, _| used.contains(name));
+
     json!({
         "openapi": "3.1.0",
         "info": {

@@ -53,6 +53,7 @@ fn copy(from: &Value, path: &[&str], into: &mut Map<String, Value>) {
         into.insert((*first).to_owned(), value.clone());
         return;
     }
+
     let mut inner = match into.remove(*first) {
         Some(Value::Object(map)) => map,
         Some(whole) => {
@@ -62,6 +63,7 @@ fn copy(from: &Value, path: &[&str], into: &mut Map<String, Value>) {
         None => Map::new(),
     };
     copy(value, rest, &mut inner);
+
     if !inner.is_empty() {
         into.insert((*first).to_owned(), Value::Object(inner));
     }

@@ -60,11 +60,13 @@ fn render(response: Response, method: &Method, path: &str, language: Lang, insta
         tracing::debug!(%method, path, status = status.as_u16(), instance, "request");
         return response;
     };
+
     if status.is_server_error() {
         tracing::warn!(%method, path, status = status.as_u16(), problem = problem.kind().name(), instance, "request failed");
     } else {
         tracing::debug!(%method, path, status = status.as_u16(), problem = problem.kind().name(), instance, "request");
     }
+
     let mut rendered = problem.render(language, instance);
     // Keep headers that the problem does not know, such as `Allow` of a 405.
     for (name, value) in response.headers() {

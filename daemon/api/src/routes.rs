@@ -41,6 +41,7 @@ const COMPRESSED: u64 = 2048;
 /// Creates the API over a federation. The listener must add a [`crate::Caller`] to each request's extensions.
 pub fn router<F: Federation>(federation: Arc<F>, settings: Settings) -> Router {
     let service = Arc::new(Service::new(federation, settings));
+
     Router::new()
         .route("/livez", get(health::live))
         .route("/readyz", get(health::ready::<F>))
@@ -83,27 +84,32 @@ pub fn describe(to: &mut Description) {
     openapi::describe(to);
     status::describe(to);
     genesis::describe(to);
+
     envelopes::describe(to);
     stream::describe(to);
     certificates::describe(to);
     sessions::describe(to);
+
     planning::describe_moved(to);
     planning::describe_apply(to);
     planning::describe_why(to);
     planning::describe_capacity(to);
     formats::describe(to);
     planning::describe_crypto(to);
+
     directives::describe_impact(to);
     directives::describe_log_end(to);
     directives::describe_list(to);
     directives::describe_submit(to);
     directives::describe_watch(to);
     directives::describe_get(to);
+
     asked::describe_logs(to);
     asked::describe_events(to);
     asked::describe_data(to);
     asked::describe_clear(to);
     asked::describe_dry_run(to);
+
     audit::describe(to);
     watch::describe(to);
     resources::describe(to);

@@ -139,6 +139,7 @@ pub fn each(export: impl Read, take: &mut dyn FnMut(Content) -> io::Result<()>) 
                 return Err(io::Error::other("the export is incomplete"));
             }
         };
+
         match frame.kind {
             RECORD => {
                 let bytes = frame.payload.get(32..).unwrap_or_default();
@@ -201,6 +202,7 @@ impl<R: Read> FrameReader<R> {
                 n => filled += n,
             }
         }
+
         let [kind, length @ ..] = header;
         let length = u32::from_be_bytes(length);
         let size = usize::try_from(length).ok().filter(|size| *size <= MAX_FRAME).ok_or(FrameError::Size(length))?;
@@ -209,6 +211,7 @@ impl<R: Read> FrameReader<R> {
             io::ErrorKind::UnexpectedEof => FrameError::Cut,
             _ => FrameError::Io(error),
         })?;
+
         self.digest.update(header);
         self.digest.update(&payload);
         let at = self.at;

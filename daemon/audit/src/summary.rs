@@ -93,6 +93,7 @@ impl Summary {
             Some(Outcome::Refused(refusal)) => Some(refusal.name().to_owned()),
             Some(Outcome::Accepted(_)) | None => None,
         };
+
         let (kind, key) = match said {
             Said::Lead => ("leader", None),
             Said::Membership => ("membership", None),
@@ -107,6 +108,7 @@ impl Summary {
                 ("unreadable", Some(*key))
             }
         };
+
         Self { kind: kind.to_owned(), subject: None, key, refused }
     }
 }
@@ -119,12 +121,14 @@ fn subject(fields: &Value) -> Option<String> {
         Value::Number(number) => Some(number.to_string()),
         _ => None,
     };
+
     let own = SUBJECTS.iter().find_map(|field| fields.get(field).and_then(word));
     let signers = || {
         let all = fields.get("signatures")?.as_array()?;
         let names: Vec<&str> = all.iter().filter_map(|one| one.get("site")?.as_str()).collect();
         Some(names.join(", "))
     };
+
     own.or_else(signers).or_else(|| {
         let inner = ["action", "request", "finding", "spec"].iter().find_map(|field| fields.get(field))?;
         let (name, below) = inner.as_object()?.iter().next()?;

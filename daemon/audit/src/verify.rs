@@ -197,6 +197,7 @@ impl<'a> Replay<'a> {
         let Ok(head) = serde_json::from_slice::<Head>(&start.payload) else {
             return Err(Bad::Frame { kind: start.kind, after: None });
         };
+
         let mut restore = Restore::new();
         let behind = loop {
             let frame = next(frames, Some(head.index))?;
@@ -206,12 +207,14 @@ impl<'a> Replay<'a> {
             restore.push(&frame.payload).map_err(|e| wrong(e.to_string()))?;
         };
         let state = restore.finish().map_err(|e| wrong(e.to_string()))?;
+
         if state.genesis() != self.state.genesis() {
             return Err(wrong(t!("why-other-state")));
         }
         if state.head() != head || state.recompute_hash() != head.state {
             return Err(wrong(t!("why-head-state")));
         }
+
         self.state = state;
         self.anchored = Anchored::Head(head);
         self.confirmed = head.index;
@@ -246,6 +249,7 @@ impl<'a> Replay<'a> {
         self.confirm_index();
         let index = self.last_record().map_or(0, |last| last + 1);
         let bad = |reason: &str| Bad::Record { index, reason: reason.to_owned() };
+
         let (chain, bytes) = payload.split_at_checked(32).ok_or_else(|| bad(&t!("why-short")))?;
         let record = AuditRecord::from_bytes(bytes).map_err(|e| bad(&e.to_string()))?;
         // The first entry of a log may have index 0 or 1.
@@ -253,6 +257,7 @@ impl<'a> Replay<'a> {
         if record.at.index != index && !first {
             return Err(Bad::Missing { wanted: index, found: record.at.index });
         }
+
         let index = record.at.index;
         let bad = |reason: &str| Bad::Record { index, reason: reason.to_owned() };
         if record.to_bytes() != bytes {
@@ -261,6 +266,7 @@ impl<'a> Replay<'a> {
         if record.chain(&self.state.head().chain).0 != *chain {
             return Err(bad(&t!("why-hash")));
         }
+
         visit(&self.state, &record);
         if !carry_out(&mut self.state, &record, self.verifier) {
             return Err(bad(&t!("why-replay")));
@@ -296,6 +302,7 @@ impl<'a> Replay<'a> {
         if serde_json::to_vec(&signed).ok().as_deref() != Some(payload) {
             return Err(bad(node, &t!("why-form")));
         }
+
         let generation = self.state.federation().value.generation;
         if signed.federation != self.federation || signed.generation != generation {
             return Err(bad(node, &t!("why-generation")));
@@ -303,11 +310,13 @@ impl<'a> Replay<'a> {
         if signed.head.index != index {
             return Err(bad(node, &t!("why-index")));
         }
+
         let known = self.state.node(&signed.node).ok_or_else(|| bad(node, &t!("why-no-node")))?;
         let key = self.state.key(&known.value.key).ok_or_else(|| bad(node, &t!("why-no-key")))?;
         if !self.verifier.verify(&key.value.key, &signed.signed_message(), &signed.signature) {
             return Err(bad(node, &t!("why-signature")));
         }
+
         let counts = known.value.standing == NodeStanding::Active && !key.value.revoked;
         if signed.head != self.state.head() {
             self.dissent.push((signed.node, index, self.confirmed));
@@ -331,6 +340,7 @@ impl<'a> Replay<'a> {
         if manifest.v != backup::SCHEMA {
             return Err(bad(t!("why-manifest-version", found = manifest.v, known = backup::SCHEMA)));
         }
+
         let known = self.state.node(&manifest.node).filter(|node| node.value.site == manifest.site);
         let key = known.and_then(|known| self.state.key(&known.value.key)).filter(|key| !key.value.revoked);
         let key = &key.ok_or_else(|| bad(t!("why-no-node")))?.value.key;
@@ -339,6 +349,7 @@ impl<'a> Replay<'a> {
         if !holds {
             return Err(bad(t!("why-signature")));
         }
+
         let generation = self.state.federation().value.generation;
         if (manifest.federation, manifest.generation) != (self.federation, generation) {
             return Err(bad(t!("why-generation")));
@@ -347,6 +358,7 @@ impl<'a> Replay<'a> {
         if (manifest.bytes, manifest.sha256, manifest.head, manifest.time) != here {
             return Err(bad(t!("why-other-content")));
         }
+
         self.manifest = Some(manifest);
         Ok(())
     }
@@ -367,6 +379,7 @@ impl<'a> Replay<'a> {
         if let Some(wanted) = options.at_least.filter(|wanted| *wanted > head.index) {
             return Err(Bad::TooShort { ends: head.index, wanted });
         }
+
         let sites = self.active_sites().len();
         let report = Report {
             federation: self.federation,

@@ -204,8 +204,10 @@ impl World {
             summary: "Ein Zugang steht offen".to_owned(),
             sealed: Some(sealed),
         };
+
         let bind = Command::BindRole { organisation, user, role, sites: [].into() };
         history.apply(&self.admin.in_session(2), vec![bind, Command::ReportFinding { finding }]);
+
         let directive = Directive {
             v: verbund_identity::directive::SCHEMA,
             federation: self.federation,
@@ -217,14 +219,17 @@ impl World {
             order: self.state.exclude_site_order(&west, reason).unwrap(),
             accept_quorum_loss: false,
         };
+
         let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
         let key = &self.coordinator.key;
         let signature = key.sign(&Directive::message(&signed.payload.0)).unwrap();
         add_signature(&mut signed, key.public_key(), &signature, &AwsVerifier).unwrap();
         history.apply(&self.coordinator.in_session(2), vec![Command::RecordDirective { directive: signed }]);
+
         if mended {
             history.apply(&self.admin.in_session(3), vec![Command::DeleteFinding { name: "offen".parse().unwrap() }]);
         }
+
         let mut heads = self.heads.clone();
         sign_heads(history.state(), self.federation, &self.nodes[..2], &mut heads);
         self.export_of(&history, &heads)

@@ -22,12 +22,14 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
     let mut c = Converter { settings, errors };
     let data_dir = c.directory("dataDir");
     let inbound = c.choice("inbound", &[("accept", true), ("none", false)]);
+
     let peers = c.sockets("listen.peers");
     let (admin, agents) = (c.sockets("listen.admin"), c.sockets("listen.agents"));
     let (metrics, pki, bundle) = (c.sockets("listen.metrics"), c.sockets("listen.pki"), c.sockets("listen.bundle"));
     let listen = Listen { peers, admin, agents, metrics, pki, bundle, names: c.sockets("listen.names") };
     let site = c.optional("site", read::<SiteName>);
     let advertise = c.list("advertise", read::<Address>);
+
     let proxy = c.proxy();
     let passphrase = c.passphrase();
     let in_file = |setting: &Setting| matches!(setting.source, Source::File { .. });
@@ -37,6 +39,7 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
             .map(|uri: TokenUri| uri.without_key())
             .map_err(|error: TokenUriError| verbund_errors::chain(&error))
     });
+
     let log = c.log();
     let raft = c.raft();
     let limits = c.limits();
@@ -45,6 +48,7 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
     let syslog = c.syslog(data_dir.as_deref());
     let update_key_files = c.files("names.keyFiles");
     let checkpoint = c.checkpoint();
+
     let groups: BTreeSet<Group> = c.list("tls.groups", Group::from_str).into_iter().collect();
     if c.settings.get("tls.groups").iter().all(|setting| setting.text.is_empty()) {
         c.error("tls.groups", t!("config-no-groups"), remedy("tls.groups"));
@@ -55,6 +59,7 @@ pub fn convert(settings: &Settings, errors: &mut Vec<ConfigError>) -> Option<Con
     if inbound == Some(true) && listen.peers.is_empty() {
         c.error("listen.peers", t!("config-no-peers"), t!("config-no-peers-remedy"));
     }
+
     let inbound = inbound?;
     let listen = if inbound { listen } else { Listen { peers: Vec::new(), ..listen } };
     Some(Config {
@@ -256,6 +261,7 @@ impl Converter<'_> {
             snapshot_entries: snapshot?,
             kept_entries: kept?,
         };
+
         if timers.election_min_ms < 3 * timers.heartbeat_ms {
             self.error_at_first(
                 &["raft.electionMinMs", "raft.heartbeatMs"],
@@ -272,6 +278,7 @@ impl Converter<'_> {
             );
             return None;
         }
+
         Some(timers)
     }
 
@@ -301,6 +308,7 @@ impl Converter<'_> {
         let (ca_file, cursor_file) = (self.file("syslog.caFile"), self.file("syslog.cursorFile"));
         let (certificate, key) = (self.file("syslog.certificateFile"), self.file("syslog.keyFile"));
         let server_name = self.text("syslog.serverName").map(|setting| setting.text);
+
         if self.text("syslog.address").is_none() {
             let others = ["caFile", "certificateFile", "keyFile", "cursorFile", "serverName"];
             for path in others.map(|name| format!("syslog.{name}")) {
@@ -311,6 +319,7 @@ impl Converter<'_> {
             }
             return None;
         }
+
         if self.text("syslog.caFile").is_none() {
             self.error("syslog.address", t!("config-needs", other = "syslog.caFile"), remedy("syslog.caFile"));
         }
@@ -320,6 +329,7 @@ impl Converter<'_> {
                 self.error(one, t!("config-needs", other = other), remedy(other));
             }
         }
+
         let address = address?;
         Some(Syslog {
             server_name: server_name.unwrap_or_else(|| address.host.clone()),

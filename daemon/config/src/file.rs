@@ -30,12 +30,14 @@ pub fn read(path: &Path, text: &str, settings: &mut Settings, errors: &mut Vec<C
         let problem = t!("config-file-too-large", bytes = text.len(), limit = MAX_FILE);
         return reader.error(0, "", problem, t!("config-file-too-large-remedy"));
     }
+
     let options = serde_saphyr::options! {
         budget: serde_saphyr::budget! { max_depth: 16, max_nodes: 4096, max_anchors: 64, max_aliases: 64, max_documents: 1 },
         with_snippet: false,
         leading_zero_numbers_as_strings: true,
         strict_booleans: true,
     };
+
     match serde_saphyr::from_str_with_options::<Option<Spanned<Node>>>(text, options) {
         Ok(None) => {}
         Ok(Some(root)) => reader.root(root),
@@ -100,6 +102,7 @@ impl Reader<'_> {
 
     fn field(&mut self, field: &'static Field, line: u64, value: Node) {
         let source = Source::File { path: self.path.to_owned(), line };
+
         match value {
             Node::Empty => {}
             Node::Scalar(text) => self.settings.set(field, vec![text], &source),

@@ -66,6 +66,7 @@ pub struct Loaded {
 pub fn load(sources: &Sources<'_>) -> Result<Loaded, ConfigErrors> {
     let mut errors = Vec::new();
     let mut settings = Settings::defaults();
+
     let named = sources.file.clone();
     let path = named.clone().unwrap_or_else(|| PathBuf::from(DEFAULT_PATH));
     let read = named.is_some() || path.exists();
@@ -74,6 +75,7 @@ pub fn load(sources: &Sources<'_>) -> Result<Loaded, ConfigErrors> {
     }
     let hidden = settings.take_environment(sources.environment);
     settings.take_flags(&sources.flags);
+
     let config = convert::convert(&settings, &mut errors);
     match config {
         Some(config) if errors.is_empty() => {

@@ -25,6 +25,7 @@ pub fn probe(loaded: &Loaded) -> Result<(), ConfigErrors> {
         let source = loaded.settings.get(field).first().map_or(Source::Default, |setting| setting.source.clone());
         errors.push(ConfigError { source, field: field.to_owned(), problem, remedy });
     };
+
     let config = &loaded.config;
     let source = &config.passphrase;
     if is_at_hand(source)
@@ -32,6 +33,7 @@ pub fn probe(loaded: &Loaded) -> Result<(), ConfigErrors> {
     {
         wrong("passphraseSource", verbund_errors::chain(&error), t!("config-probe-remedy"));
     }
+
     let proxy = config.proxy.as_ref().and_then(|proxy| proxy.credentials_file.as_deref());
     if let Some(problem) = proxy.and_then(unreadable) {
         wrong("proxy.credentialsFile", problem, t!("config-probe-remedy"));
@@ -42,6 +44,7 @@ pub fn probe(loaded: &Loaded) -> Result<(), ConfigErrors> {
     if let Err(error) = read_update_keys(&config.update_key_files) {
         wrong("names.keyFiles", error.problem(), error.remedy());
     }
+
     if errors.is_empty() { Ok(()) } else { Err(ConfigErrors(errors)) }
 }
 

@@ -110,6 +110,7 @@ impl Settings {
             let texts: Vec<String> =
                 if field.list { value.split(',').map(|part| part.trim().to_owned()).collect() } else { vec![value] };
             let by = Source::Environment { name };
+
             let before = self.get(field.path);
             let in_file = before.iter().any(|setting| matches!(setting.source, Source::File { .. }));
             if in_file && field.path == FILE_FIRST {
@@ -120,8 +121,10 @@ impl Settings {
                 let text = before.iter().map(|s| s.text.as_str()).collect::<Vec<_>>().join(", ");
                 hidden.push(Hidden { field: field.path, text, source: first.source.clone(), by: by.clone() });
             }
+
             self.set(field, texts, &by);
         }
+
         hidden
     }
 

@@ -171,6 +171,7 @@ fn parse_bind(text: &str) -> Result<Vec<UpdateKey>, Fault> {
 fn parse_key(words: &mut Words<'_>) -> Result<UpdateKey, Fault> {
     let name = parse_name(words.required()?).ok_or(Fault::Name(words.line))?;
     words.expect("{")?;
+
     let (mut algorithm, mut secret) = (None, None);
     loop {
         match words.required()? {
@@ -186,6 +187,7 @@ fn parse_key(words: &mut Words<'_>) -> Result<UpdateKey, Fault> {
         words.expect(";")?;
     }
     words.expect(";")?;
+
     let (algorithm, secret) =
         (algorithm.ok_or(Fault::Algorithm(words.line))?, secret.ok_or(Fault::Secret(words.line))?);
     Ok(UpdateKey { name, algorithm, secret })

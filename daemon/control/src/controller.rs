@@ -99,6 +99,7 @@ impl<P: Port> Controller<P> {
         let state = self.port.state();
         let now = Instant::now();
         self.later.retain(|_, later| later.at + MAX_RETRY_DELAY > now);
+
         let due = self.due(&state, now).await;
         let clock = self.port.now().max(state.time());
         let urgent =
@@ -106,6 +107,7 @@ impl<P: Port> Controller<P> {
         let all = urgent.chain(self.departures.ended(&state, &observations, clock)).chain(due);
         let tasks: Vec<Task> = all.filter(|task| self.later.get(task).is_none_or(|later| later.at <= now)).collect();
         drop(state);
+
         let done = join_all(tasks.iter().map(|task| self.carry_out(task, &observations))).await;
         for (task, result) in tasks.into_iter().zip(done) {
             if let Err(why) = result {

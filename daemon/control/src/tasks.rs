@@ -108,6 +108,7 @@ pub(crate) fn lease_facts<'a>(
     voters: &'a Voters,
 ) -> LeaseFacts<'a> {
     let lease = state.lease(&cluster.name).map(|lease| &lease.value);
+
     LeaseFacts {
         cluster: &cluster.name,
         generation: Generation(lease.map_or(0, |lease| lease.generation)),

@@ -158,6 +158,7 @@ pub fn sign(joining: &Joining<'_>, now: Millis) -> Result<Signed, JoinError> {
     if *joining.keys.trust_domain() != invited {
         return Err(JoinError::OtherSite { invited, found: joining.keys.trust_domain().clone() });
     }
+
     let one_time = one_time_key(token)?;
     let invitation = key_id(one_time.public_key());
     let request = request_of(joining);
@@ -167,6 +168,7 @@ pub fn sign(joining: &Joining<'_>, now: Millis) -> Result<Signed, JoinError> {
         node: Der(joining.keys.node_key().sign(&binding).map_err(keys)?),
         issuing: Der(joining.keys.ca().signer().sign(&binding).map_err(keys)?),
     };
+
     let not_after = now + VALIDITY;
     let statement = Statement::new(
         (token.federation, token.generation),
@@ -220,6 +222,7 @@ pub async fn run(
     let token = joining.token;
     let mut contact = Contact::dial(token, joining.proxy.clone()).await?;
     report(Step::ContactProven { federation: token.federation });
+
     let subject = sha256(&signed.envelope.payload);
     let deadline = tokio::time::Instant::now() + timeout;
     let mut status = match contact.admission(&subject).await {
@@ -231,6 +234,7 @@ pub async fn run(
     if status.admitted.is_none() {
         report(Step::Requested { subject });
     }
+
     let mut seen = None;
     loop {
         if let Some(admitted) = status.admitted {
@@ -240,6 +244,7 @@ pub async fn run(
             seen = Some(status.have);
             report(Step::Waiting { have: status.have, need: status.need });
         }
+
         if tokio::time::Instant::now() >= deadline {
             return Err(JoinError::NotYet { subject });
         }
@@ -413,12 +418,14 @@ impl Contact {
         } else {
             serde_json::to_vec(body).map_err(|e| failed(e.to_string()))?
         };
+
         let request = Request::builder()
             .method(method)
             .uri(format!("https://contact.invalid{path}"))
             .header("content-type", "application/json")
             .body(Full::new(Bytes::from(body)))
             .map_err(|e| failed(e.to_string()))?;
+
         let exchange = async {
             let response = self.sender.send_request(request).await.map_err(|e| failed(e.to_string()))?;
             let (head, body) = response.into_parts();

@@ -113,6 +113,7 @@ impl Enrolment {
             Err(source) => return Err(EnrolmentError::Io { path, source }),
             Ok(text) => text,
         };
+
         let damaged = |reason: String| EnrolmentError::Damaged { path: path.clone(), reason };
         let enrolment: Self = serde_json::from_slice(&text).map_err(|e| damaged(e.to_string()))?;
         if enrolment.v != VERSION {
@@ -121,6 +122,7 @@ impl Enrolment {
                 enrolment.v
             )));
         }
+
         let path = dir.join(GENESIS);
         let genesis = fs::read(&path).map_err(|source| EnrolmentError::Io { path: path.clone(), source })?;
         let (_, found) = Genesis::from_bytes(&genesis)?;

@@ -35,6 +35,7 @@ pub async fn confirm(
                 }
             }
         }
+
         tokio::select! {
             () = tokio::time::sleep(POLL_INTERVAL) => {}
             _ = stop.wait_for(|stop| *stop) => return,

@@ -58,17 +58,20 @@ pub fn of_others(
     let ends = |ders: &mut dyn Iterator<Item = &Vec<u8>>| {
         ders.filter_map(|der| end(&Certificate::from_der(der.clone()).ok()?)).max()
     };
+
     let others = state.sites().map(|site| &site.value).filter(|site| site.standing.is_member() && site.name != *own);
     let warnings = others.flat_map(|site| {
         let issuing = key_id(&site.issuing_key);
         let known_by_ca = as_agreed(&issuing, &site.anchors).is_some();
         let anchor = ends(&mut site.anchors.iter().map(|anchor| &anchor.0));
         let ca = ends(&mut lists.iter().filter(|held| held.list.issuer == issuing).map(|held| &held.issuer));
+
         let anchor = anchor.and_then(|end| {
             let of = if known_by_ca { Authority::AnchoredCa } else { Authority::Root };
             other(&site.name, of, end, now)
         });
         let ca = ca.filter(|_| !known_by_ca).and_then(|end| other(&site.name, Authority::Ca, end, now));
+
         // A renewed certificate arrives with the next list, hours later. A connected site must already have a valid one.
         let mut nodes = state.active_nodes().filter(|(_, of)| of.value.name == site.name);
         let is_connected = nodes.any(|(node, _)| connected.contains(&node.value.id));

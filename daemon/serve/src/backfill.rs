@@ -95,6 +95,7 @@ async fn fill_from(
         }
         spools.push(spool);
     }
+
     let (node, start) = (node.clone(), Chain { hash: chain_start(genesis), next: 0 });
     let put_in = tokio::task::spawn_blocking(move || {
         let archive = node.archive();

@@ -64,6 +64,7 @@ impl Clocks {
         let all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let differing = all.values().filter(|(ahead, _)| differs(*ahead)).count();
         let agreeing = all.len() - differing + 1;
+
         let differ = |(site, (ahead, since)): (&SiteName, &(i64, Millis))| {
             notice(CLOCKS_DIFFER, *since, Some(format!("site {site}")), || {
                 let (site, difference) = (site.to_string(), age(ahead.unsigned_abs()));
@@ -93,6 +94,7 @@ pub async fn run(node: NodeHandle, dialer: Dialer, clocks: Clocks, mut stop: wat
             _ = stop.wait_for(|stop| *stop) => return,
         }
         pause = INTERVAL;
+
         let seen = node.status();
         let mut heard: BTreeMap<SiteName, i64> = BTreeMap::new();
         for peer in seen.peers.iter().filter(|peer| peer.heard.is_some_and(|ago| ago < INTERVAL)) {
@@ -101,6 +103,7 @@ pub async fn run(node: NodeHandle, dialer: Dialer, clocks: Clocks, mut stop: wat
         for (site, ahead) in &heard {
             clocks.note(site, Some(*ahead), SystemClock.now());
         }
+
         let (state, _) = node.read_stale();
         clocks.keep(|site| state.active_nodes().any(|(_, of)| of.value.name == *site));
         for (site, addresses, pinned) in members(&state, seen.node) {

@@ -51,9 +51,11 @@ pub fn coordinators(state: &State) -> Coordinators {
 pub fn notices(state: &State, now: Millis) -> CoordinatorNotices {
     let coordinators = coordinators(state);
     let mut notices = CoordinatorNotices::default();
+
     let lost: Vec<DeclaredLost> = state.declared_lost(now).collect();
     let too_few = leaves_too_few(&coordinators, &lost, now);
     notices.alarms.extend(lost.iter().map(|one| declared(state, &coordinators, one, too_few, now)));
+
     let is_told = |life: &CoordinatorLife| lost.iter().any(|lost| lost.key == life.key && lost.lapses.is_some());
     for concern in concerns(&coordinators, state.federation().changed, now) {
         // The alarms about lost keys already report that too few will be left.
@@ -69,6 +71,7 @@ pub fn notices(state: &State, now: Millis) -> CoordinatorNotices {
             Concern::Expires(_) | Concern::Lapsed(..) | Concern::Few(_) => notices.warnings.push(notice),
         }
     }
+
     notices.alarms.extend(state.appointments().filter_map(|held| appointed(state, held)));
     notices
 }
@@ -110,6 +113,7 @@ fn declared(state: &State, coordinators: &Coordinators, lost: &DeclaredLost, too
             None => t!("notice-coordinator", number = number),
         }
     };
+
     let sites: Vec<String> = lost.sites.iter().map(ToString::to_string).collect();
     let since = lost.lapses.map_or(now, |at| at.saturating_sub(LOSS_NOTICE));
     notice("coordinator-declared-lost", since, Some(format!("key {}", lost.key.0.short())), || {
@@ -131,11 +135,13 @@ fn concerns(coordinators: &Coordinators, changed: Millis, now: Millis) -> Vec<Co
     let (lapsed, living): (Vec<_>, Vec<_>) = keys.iter().copied().partition(|key| !key.lives(now));
     let soon = living.iter().filter(|key| key.expires <= now.saturating_add(EXPIRES_SOON));
     let need = coordinators.threshold as usize;
+
     let mut all: Vec<Concern> = lapsed
         .iter()
         .map(|life| Concern::Lapsed(*life, living.len() >= need))
         .chain(soon.copied().map(Concern::Expires))
         .collect();
+
     let mut ends: Vec<Millis> = keys.iter().map(|key| key.expires).collect();
     ends.sort_unstable_by_key(|end| std::cmp::Reverse(*end));
     // The time since which fewer than `enough` keys are valid.
@@ -146,6 +152,7 @@ fn concerns(coordinators: &Coordinators, changed: Millis, now: Millis) -> Vec<Co
     } else if living.len() <= need + 1 {
         all.push(Concern::Few(count(since(need + 2))));
     }
+
     all
 }
 
@@ -156,6 +163,7 @@ fn of_concern(concern: &Concern) -> Notice {
         Concern::Few(count) => ("coordinators-few", count.since, None),
         Concern::TooFew(count) => ("coordinators-too-few", count.since, None),
     };
+
     notice(name, since, life.map(|life| format!("key {}", life.key.0.short())), || match concern {
         Concern::Expires(life) => {
             t!("notice-coordinator-expires", proven = day(life.proven), expires = day(life.expires))

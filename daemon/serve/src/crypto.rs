@@ -34,6 +34,7 @@ pub async fn report(
         {
             return;
         }
+
         // The federation accepts reports only from nodes in the state.
         if state.node(&id).is_some() {
             let (groups, suites) = (can.groups.clone(), can.suites.clone());
@@ -44,6 +45,7 @@ pub async fn report(
                 Err(error) => tracing::debug!(%error, "cannot report the supported crypto algorithms; retrying"),
             }
         }
+
         tokio::select! {
             () = tokio::time::sleep(RETRY_DELAY) => {}
             _ = stop.wait_for(|stop| *stop) => return,

@@ -88,6 +88,7 @@ fn view(state: &State, out: &BTreeSet<SiteName>, held: HeldDirective) -> Directi
         }
         None => awaited.collect(),
     };
+
     let HeldDirective { hash, directive, signed, heard, receipts, recorded } = held;
     DirectiveView {
         hash,

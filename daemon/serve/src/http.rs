@@ -32,6 +32,7 @@ pub async fn serve_admin(mut acceptor: Acceptor, router: Router, streams: u32, m
             _ = stop.wait_for(|stop| *stop) => break,
         };
         let Some(accepted) = accepted else { break };
+
         let caller = Caller::from_certificate(accepted.peer.as_ref().map(|peer| peer.id.clone()));
         let remote = accepted.stream.caller().remote;
         serve_connection(
@@ -43,6 +44,7 @@ pub async fn serve_admin(mut acceptor: Acceptor, router: Router, streams: u32, m
             (),
         );
     }
+
     open.shutdown().await;
 }
 
@@ -96,6 +98,7 @@ pub async fn serve_plain(listener: TcpListener, router: Router, limits: PlainLim
         connections_per_source: limits.connections_per_source,
         ..verbund_tls::Limits::default()
     });
+
     loop {
         let accepted = async {
             let place = places.clone().acquire_owned().await;
@@ -107,6 +110,7 @@ pub async fn serve_plain(listener: TcpListener, router: Router, limits: PlainLim
             accepted = accepted => accepted,
             _ = stop.wait_for(|stop| *stop) => break,
         };
+
         match accepted {
             Ok((stream, remote, place)) => {
                 let Some(mut slot) = gate.enter(remote.ip()) else { continue };
@@ -123,6 +127,7 @@ pub async fn serve_plain(listener: TcpListener, router: Router, limits: PlainLim
             }
         }
     }
+
     open.shutdown().await;
 }
 
@@ -160,6 +165,7 @@ fn serve_connection(
         request.extensions_mut().insert(extensions.source);
         router.clone().call(request)
     });
+
     let mut builder = Builder::new(TokioExecutor::new());
     builder.http1().timer(TokioTimer::new()).header_read_timeout(arrival);
     builder
@@ -170,6 +176,7 @@ fn serve_connection(
         .max_pending_accept_reset_streams(Some(32))
         .keep_alive_interval(Duration::from_secs(30))
         .keep_alive_timeout(Duration::from_secs(20));
+
     let connection = builder.serve_connection_with_upgrades(TokioIo::new(connection), service).into_owned();
     let watched = open.watch(connection);
     tokio::spawn(async move {

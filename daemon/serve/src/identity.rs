@@ -61,6 +61,7 @@ pub async fn keep_fresh(
             () = renewal_due(&current, rand::random(), unix_now) => {}
             _ = stop.wait_for(|stop| *stop) => return,
         }
+
         match super::start::waiting(|| renew(&keys, &certified, &identity)) {
             Ok(()) => tracing::info!(node = %certified.node, "node certificate renewed"),
             Err(error) => {
@@ -103,6 +104,7 @@ fn issue(keys: &mut SiteKeys, certified: &Certified) -> Result<Issued, IdentityE
         }
     }
     let (dns_names, ip_addresses) = (dns_names.into_iter().collect(), ip_addresses.into_iter().collect());
+
     let now = OffsetDateTime::now_utc();
     let mut issue = |dns_names, ip_addresses| {
         keys.issue_identity(Subject::Node(certified.node), dns_names, ip_addresses, certified.lifetime, now)
@@ -115,6 +117,7 @@ fn issue(keys: &mut SiteKeys, certified: &Certified) -> Result<Issued, IdentityE
              clients that check the host name will reject it");
         issued = issue(Vec::new(), Vec::new())?;
     }
+
     let mut anchor = keys.anchor_certificate().clone();
     // After a change of the root, nodes that were offline, or that pinned the former root, need this link to trust the new
     // one. All others do not need it.
@@ -122,6 +125,7 @@ fn issue(keys: &mut SiteKeys, certified: &Certified) -> Result<Issued, IdentityE
         issued.chain.push(link);
         anchor = former;
     }
+
     let chain = issued.chain.iter().map(|certificate| certificate.der().to_vec().into()).collect();
     let key = issued.key.to_pkcs8().map_err(|e| verbund_keys::IssueError::Encoding { reason: e.to_string() })?;
     Ok(Issued { chain, anchor: anchor.into_der().into(), key: PrivatePkcs8KeyDer::from(key.to_vec()) })

@@ -143,12 +143,14 @@ async fn request(
         let reason = "the envelope must contain the command requestAdmission".into();
         return Err(JoinRefusal::Malformed { reason }.into());
     };
+
     contact
         .challenges
         .lock()
         .unwrap_or_else(PoisonError::into_inner)
         .answer(&join.challenge, &join.answer, &join.envelope.key, &request.sealing_key, Instant::now())
         .map_err(|reason| JoinRefusal::Challenge { reason: reason.to_owned() })?;
+
     let subject = sha256(&join.envelope.payload);
     match contact.node.submit(join.envelope.to_bytes()).await {
         Ok(Submitted { outcome: Outcome::Refused(refusal), .. }) | Err(SubmitError::Refused(refusal)) => {

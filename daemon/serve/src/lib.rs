@@ -142,22 +142,26 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     let peers = bind(&config.listen.peers, "listen.peers", timeout).await?;
     let names = bind_with(&config.listen.names, "listen.names", timeout, tcp_and_udp).await?;
     let update_keys = verbund_config::read_update_keys(&config.update_key_files)?;
+
     let started = start::start(config).await?;
     let signal = stop_signal();
     let (stop_sender, stop) = watch::channel(false);
     // Tasks that never end by themselves and are aborted, and tasks that end on `stop`.
     let (mut endless, mut tasks) = (JoinSet::new(), JoinSet::new());
+
     for listener in peers {
         let acceptor = acceptor(&started, listener, Listener::Peers { joining: true }, config)?;
         let connections = started.connections.clone();
         endless.spawn(async move { connections.serve(acceptor).await });
     }
+
     // Wait for directives before serving users and agents, because their site may have been excluded while this node was down.
     // Limit the wait, because a disconnected site must still serve its own users. The node itself makes peers wait.
     if !started.node.heard_directives(DIRECTIVES_TIMEOUT).await {
         tracing::warn!(waited = ?DIRECTIVES_TIMEOUT,
             "no answer about directives from enough sites; serving users and agents with the known directives");
     }
+
     spawn_control(&started, &stop, &mut endless, &mut tasks);
     let questions = Questions::new();
     spawn_agents(config, &started, &questions, agents, &stop, &mut endless, &mut tasks)?;
@@ -168,9 +172,11 @@ async fn once(config: &Config, timeout: Duration) -> Result<Ended, ServeError> {
     spawn_publishing(config, &started, pki, bundle, &stop, &mut tasks)?;
     started.names.serve(&started.node, config, names, &mut endless);
     started.names.send_updates(&started.node, update_keys, &mut endless);
+
     tracing::info!(node = %started.enrolment.node, site = %started.enrolment.site, "verbund is ready");
     notify::notify("READY=1");
     let ended = wait(&started, signal, &mut endless, &mut tasks).await;
+
     notify::notify("STOPPING=1");
     shutdown.cancel();
     // Receivers may be gone already.
@@ -209,26 +215,31 @@ fn spawn_services(
     let api = api.layer(axum::middleware::from_fn_with_state(closing, lists::closed));
     let requests = metrics::Requests::new();
     let api = api.layer(axum::middleware::from_fn_with_state(requests.clone(), metrics::measure));
+
     for listener in admin {
         let acceptor = acceptor(started, listener, Listener::Admin, config)?;
         tasks.spawn(http::serve_admin(acceptor, api.clone(), config.limits.streams, stop.clone()));
     }
+
     for listener in metrics {
         let router = metrics::router(port.clone(), started, config, requests.clone());
         tasks.spawn(serve_plain(listener, router, PlainLimits::default(), stop.clone()));
     }
+
     let joins = started.take_joins();
     if let Some(joins) = joins {
         let router = join::router(started.node.clone(), started.genesis.clone());
         let router = router.merge(lists::router(started.lists.clone()));
         tasks.spawn(http::serve_joins(joins, router, config.limits.streams, stop.clone()));
     }
+
     tasks.spawn(identity::keep_fresh(
         started.keys.clone(),
         started.certified.clone(),
         started.identity.clone(),
         stop.clone(),
     ));
+
     // A panic while the lock was held leaves the keys as they were.
     let signer = started.keys.lock().unwrap_or_else(PoisonError::into_inner).node_key();
     let given_up = started.given_up.clone();
@@ -240,6 +251,7 @@ fn spawn_services(
     if let Some(days) = config.archive_days {
         tasks.spawn(retention::run(started.node.clone(), started.genesis.clone(), days, stop.clone()));
     }
+
     if let Some((settings, delivery)) = config.syslog.clone().zip(started.delivery.clone()) {
         let sink = syslog::Sink {
             cursor: syslog::Cursor::new(started.tables.clone(), settings.cursor_file.clone()),
@@ -269,11 +281,13 @@ fn spawn_publishing(
         let router = publish::plain(published.clone());
         tasks.spawn(serve_plain(listener, router, PlainLimits::default(), stop.clone()));
     }
+
     for listener in bundle {
         let acceptor = acceptor(started, listener, Listener::Admin, config)?;
         let router = publish::bundles(published.clone());
         tasks.spawn(http::serve_admin(acceptor, router, config.limits.streams, stop.clone()));
     }
+
     tasks.spawn(started.lists.clone().keep_current(stop.clone()));
     tasks.spawn(rotation::Rotation::new(started, config, start::dialer(config)?).run(stop.clone()));
     let (lists, node) = (started.lists.clone(), started.node.clone());
@@ -308,9 +322,11 @@ fn spawn_agents(
     if listeners.is_empty() {
         return Ok(());
     }
+
     let site = started.enrolment.site.clone();
     let agents = Arc::new(SiteAgents::new(started.node.clone(), site, started.keys.clone()));
     endless.spawn(agents.clone().announce_waiting());
+
     for listener in listeners {
         let acceptor = acceptor(started, listener, Listener::Admin, config)?;
         let incoming = acceptor.map(|accepted| Ok::<_, std::io::Error>(accepted.stream));
@@ -347,6 +363,7 @@ async fn bind_with<T, F: Future<Output = std::io::Result<T>>>(
 ) -> Result<Vec<T>, ServeError> {
     let since = tokio::time::Instant::now();
     let mut listeners = Vec::with_capacity(addresses.len());
+
     for address in addresses {
         let listener = loop {
             match open(*address).await {
@@ -402,16 +419,19 @@ async fn end_within(tasks: &mut JoinSet<()>, wait: Duration) {
 async fn finish(started: Started, mut tasks: JoinSet<()>, ended: Option<String>) -> Result<Ended, ServeError> {
     let for_good = started.node.ended();
     let survived = matches!(for_good, Some(verbund_node::Ended::Survives { .. }));
+
     if ended.is_none() {
         tracing::info!("stopping verbund; handing leadership over and closing the log");
         tokio::join!(started.node.say_back_soon(), end_within(&mut tasks, CLOSE_TIMEOUT));
     } else {
         end_within(&mut tasks, CLOSE_TIMEOUT).await;
     }
+
     let closed = started.node.shutdown().await;
     // All connections are closed now, so no task can wait for one.
     end_within(&mut tasks, CLOSE_TIMEOUT).await;
     tasks.abort_all();
+
     match (ended, closed) {
         // After a signal, the next start carries out the recovery.
         (Some(_), Ok(())) if survived => Ok(Ended::Survived),

@@ -73,6 +73,7 @@ impl Lists {
             tracing::warn!(%domain, %error,
                 "cannot write a revocation list to disk; fetching it again after a restart");
         }
+
         if *domain == self.own
             && let Ok(list) = RevocationList::from_der(list)
         {
@@ -88,6 +89,7 @@ impl Lists {
                 }
             }
         }
+
         tracing::info!(%domain, %ca, "new revocation list in effect");
         self.changed.send_modify(|number| *number += 1);
         Ok(true)
@@ -127,6 +129,7 @@ impl Lists {
                     RETRY_DELAY
                 }
             };
+
             tokio::select! {
                 () = tokio::time::sleep(pause) => {}
                 _ = stop.wait_for(|stop| *stop) => return,

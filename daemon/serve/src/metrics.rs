@@ -109,6 +109,7 @@ fn log(page: &mut Page, sources: &Sources, status: &Status) {
          between sites and the disks of voters.",
         seen.term,
     );
+
     page.gauge(
         "verbund_raft_last_index",
         "Index of the last entry in this node's log. If it stays far above verbund_raft_committed_index for more than \
@@ -133,6 +134,7 @@ fn log(page: &mut Page, sources: &Sources, status: &Status) {
          does not change during thousands of entries, the disk rejects the snapshot: see the daemon's log.",
         seen.snapshot.unwrap_or(0),
     );
+
     page.gauges(
         "verbund_state_age_seconds",
         "Time since this node's state was last known to be current; missing if it has not been since the start. Above \
@@ -165,6 +167,7 @@ fn log(page: &mut Page, sources: &Sources, status: &Status) {
             Some((vec![("node", peer.node.to_string()), ("site", peer.site.to_string())], peer.lag?))
         }),
     );
+
     page.gauge(
         "verbund_connections",
         "Open TLS connections of this daemon to nodes, agents and users. If it is 0 although there are other sites, \
@@ -202,6 +205,7 @@ fn disk(page: &mut Page, sources: &Sources, status: &Status) {
          the node whose history is wrong and stop it, then run verbund node clear-alarms on each of the others.",
         sources.node.status().writes_stopped,
     );
+
     let made = std::fs::metadata(sources.data_dir.join(BACKED_UP)).and_then(|mark| mark.modified()).ok();
     let made = made.and_then(|time| time.duration_since(UNIX_EPOCH).ok()).map_or(0, |since| since.as_secs());
     page.gauge(
@@ -251,6 +255,7 @@ fn notices(page: &mut Page, node: &NodeHandle, status: &Status) {
         *own.entry(raised.alarm.name()).or_default() += raised.times;
     }
     alarms.extend(own);
+
     let labelled = |label: &'static str, counts: BTreeMap<&str, u64>| {
         let values = counts.into_iter().map(move |(name, count)| (vec![(label, name.to_owned())], count));
         values.collect::<Vec<_>>()
@@ -281,6 +286,7 @@ fn count(notices: &[Notice]) -> BTreeMap<&str, u64> {
 fn coordinators(page: &mut Page, status: &Status) {
     let all = &status.coordinators;
     let living = all.keys.iter().filter(|key| key.lives(status.now)).count();
+
     page.gauge(
         "verbund_coordinators_living",
         "Number of coordinators with a valid key. Below verbund_coordinators_needed, no site can be admitted and no \

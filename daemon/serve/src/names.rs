@@ -38,11 +38,14 @@ impl Names {
         if sockets.is_empty() {
             return;
         }
+
         let reader = Reader::new(node.clone());
         tasks.spawn(reader.clone().keep_current());
+
         let (connections, connections_per_source) = (config.limits.connections, config.limits.connections_per_address);
         let limits = Limits { connections, connections_per_source, ..Limits::default() };
         let directory = move || reader.directory();
+
         for (tcp, udp) in sockets {
             tasks.spawn(serve_tcp(tcp, directory.clone(), limits, self.counters.clone()));
             tasks.spawn(serve_udp(udp, directory.clone(), limits, self.counters.clone()));
@@ -86,6 +89,7 @@ impl Names {
              asks very often, or somebody floods listen.names.",
             self.counters.limited.load(Ordering::Relaxed),
         );
+
         page.counter(
             "verbund_dns_updates",
             "DNS updates of this node that another name server accepted. Only the fastest node with the key sends an \

@@ -129,6 +129,7 @@ impl Federation for Port {
     async fn issue_certificate(&self, order: CertificateOrder) -> Result<IssuedCertificate, IssueError> {
         let refused = |e: verbund_keys::CsrError| IssueError::Csr { reason: e.to_string() };
         let key = ProvenKey::from_csr(order.csr.as_bytes()).map_err(refused)?;
+
         // A panic while the lock was held leaves the keys as they were.
         let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
         let id = SpiffeId { trust_domain: keys.trust_domain().clone(), subject: Subject::User(order.name) };
@@ -139,6 +140,7 @@ impl Federation for Port {
             ip_addresses: Vec::new(),
             lifetime: USER_LIFETIME,
         };
+
         let unavailable = |error: &(dyn std::error::Error + 'static)| IssueError::Unavailable {
             reason: verbund_texts::both(|| verbund_errors::chain(error)),
         };
@@ -146,6 +148,7 @@ impl Federation for Port {
         let leaf = leaf.map_err(|e| unavailable(&e))?;
         let info = leaf.info().map_err(|e| unavailable(&e))?;
         let not_after = u64::try_from(info.not_after.unix_timestamp()).unwrap_or(0) * 1000;
+
         let chain = leaf.pem() + &keys.ca().certificate().pem();
         tracing::info!(key = %order.key, subject = %order.common_name, "issued a user certificate");
         Ok(IssuedCertificate { chain, id: id.to_string(), not_after })
@@ -199,6 +202,7 @@ impl Port {
 
     fn submit_error(&self, error: verbund_node::SubmitError) -> SubmitError {
         use verbund_node::SubmitError as Node;
+
         match error {
             Node::Refused(refusal) => SubmitError::Refused(refusal),
             Node::NoLeader => SubmitError::NoLeader,

@@ -95,6 +95,7 @@ async fn bundle(State(published): State<Published>, Path(domain): Path<String>) 
     let Some(site) = state.sites().find(|site| of_domain(&site.value.name).to_string() == domain) else {
         return missing();
     };
+
     // This node's trust follows a directive at once, before the log contains it.
     let is_out =
         !site.value.standing.is_member() || published.0.trust.bundle().excluded_sites.contains(&site.value.name);
@@ -103,6 +104,7 @@ async fn bundle(State(published): State<Published>, Path(domain): Path<String>) 
     let anchors = site.value.anchors.iter().filter(|_| !is_out).map(|anchor| anchor.0.as_slice());
     // The founding site's version is 0 until its first change, but a sequence starts at 1. An exclusion counts as a change.
     let sequence = site.version + 1 + u64::from(is_out);
+
     match bundle::document(sequence, &anchors.collect::<Vec<_>>()) {
         Ok(document) => body("application/json", "no-cache", document),
         Err(error) => {

@@ -145,6 +145,7 @@ pub async fn export(
     } else {
         Begin::Genesis
     };
+
     let first = begin.first();
     let newest = archive.next().unwrap_or(0).saturating_sub(1);
     let most = to.unwrap_or(newest).min(newest);
@@ -153,11 +154,13 @@ pub async fn export(
     if oldest > first || most < least || from.is_some_and(|from| from != first) {
         return Err(AuditError::NotHeld { oldest: oldest.max(first), newest });
     }
+
     let vouched = waiting(|| vouched(node, &archive, most)).map_err(failed)?.filter(|(last, _)| *last >= least);
     let Some((last, heads)) = vouched else {
         let first = waiting(|| first_vouched(node, &archive, most, newest)).map_err(failed)?;
         return Err(AuditError::NotVouched { wanted: most, first });
     };
+
     let (state, _) = node.read_stale();
     let genesis = state.genesis().to_vec();
     let (sender, receiver) = mpsc::channel(AHEAD);
@@ -232,6 +235,7 @@ pub(super) fn write(
             export
         }
     };
+
     let checkpoints = archive.checkpoints().map_err(std::io::Error::other)?;
     let mut due = checkpoints.into_iter().filter(|index| (first..last).contains(index)).peekable();
     for record in archive.read(first..last + 1).map_err(std::io::Error::other)? {
@@ -241,6 +245,7 @@ pub(super) fn write(
             signed(index)?.iter().try_for_each(|head| export.head(head))?;
         }
     }
+
     heads.iter().try_for_each(|head| export.head(head))?;
     if let (Some(maker), Some(head)) = (maker, heads.first()) {
         export.manifest(|bytes, sha256| maker.sign(head, time, bytes, sha256))?;

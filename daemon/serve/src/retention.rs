@@ -78,6 +78,7 @@ fn state_at(archive: &Archive, start: &ArchiveStart, genesis: &[u8], checkpoint:
         Some(state) => (state.clone(), state.applied().index + 1),
         None => (State::from_genesis(genesis).map_err(io::Error::other)?, first(archive)),
     };
+
     while next <= checkpoint {
         let end = (next + BATCH).min(checkpoint + 1);
         for record in archive.read(next..end).map_err(io::Error::other)? {
@@ -89,6 +90,7 @@ fn state_at(archive: &Archive, start: &ArchiveStart, genesis: &[u8], checkpoint:
         }
         next = end;
     }
+
     let signed = archive.checkpoint(checkpoint).map_err(io::Error::other)?.unwrap_or_default();
     let heads: Vec<SignedHead> = serde_json::from_slice(&signed)?;
     if heads.is_empty() || heads.iter().any(|head| head.head != state.head()) {

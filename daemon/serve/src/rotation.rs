@@ -145,6 +145,7 @@ impl Rotation {
         if SiteKeys::learn_root(&self.dir, site)? {
             tracing::info!("stored the certificate of this site's next root");
         }
+
         let wanted = key_id(&site.issuing_key);
         let retired = {
             // A panic while the lock was held leaves the keys as they were.
@@ -157,6 +158,7 @@ impl Rotation {
             let gone = keys.cas().any(|ca| site.retired.contains(&ca.id()));
             if gone { keys.retire(&site.retired)? } else { 0 }
         };
+
         if self.must_issue {
             self.issue_again()?;
             tracing::info!(ca = %wanted, "switched to another issuing CA of this site; node certificate renewed");
@@ -167,6 +169,7 @@ impl Rotation {
         if SiteKeys::settle_roots(&self.dir, &site.retired)? {
             tracing::info!("deleted a retired root of this site");
         }
+
         // This comes last, so that everything else is done before. It is an error, so that the keys are not opened twice a
         // second.
         let keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);

@@ -50,14 +50,17 @@ pub async fn run(
             () = tokio::time::sleep(INTERVAL) => {}
             _ = stop.wait_for(|stop| *stop) => return,
         }
+
         let seen = node.status();
         if seen.age.is_some_and(|age| age < INTERVAL) {
             continue;
         }
+
         let (state, _) = node.read_stale();
         let question = Directive::question_of_excluded(&state.federation().value.id, seen.node);
         // If the key does not sign, the node can only learn whether it was removed.
         let signature = Der(signer.sign(&question).unwrap_or_default());
+
         for (site, addresses, pinned) in members(&state, seen.node) {
             // Members that do not answer, or know no such directive, are ignored.
             let told = excluded_by(&dialer, (&addresses, &pinned), seen.node, &signature).await;

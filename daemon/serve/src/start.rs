@@ -89,26 +89,31 @@ pub async fn start(config: &Config) -> Result<Started, ServeError> {
         let (found, data_dir) = (enrolment.site, config.data_dir.clone());
         return Err(ServeError::OtherSite { configured, found, data_dir });
     }
+
     // A recovery that this node accepted before it stopped.
     let old = Header { node: enrolment.node.0, federation: enrolment.federation.0.0 };
     if let Some(founder) = waiting(|| verbund_node::carry_out(&config.data_dir.join(STATE), old))? {
         enrolment = enrolment.founded(founder);
         enrolment.replace(&config.data_dir)?;
     }
+
     // This may block: passphrases are slow to check on purpose, and tokens are slow. No other task runs yet.
     let keys = open_keys(config, &enrolment)?;
     let (node_key, keys) = (keys.node_key(), Arc::new(Mutex::new(keys)));
     let certified =
         Certified { node: enrolment.node, addresses: config.advertise.clone(), lifetime: identity::LIFETIME };
     let identity = identity::first(&keys, &certified)?;
+
     let trust = Trust::new(first_bundle(&enrolment));
     trust.set_abilities(Abilities { groups: config.groups.clone(), ..Abilities::default() });
     let store = open_store(config, &enrolment)?;
     let tables = store.tables().clone();
     let lists = Lists::open(trust.clone(), keys.clone(), tables.clone(), &config.data_dir.join(OLD_LISTS))?;
+
     let credentials = TlsCredentials { trust: trust.clone(), identity: identity.clone() };
     let (connections, inbound) = PeerConnections::new(credentials, connections_settings(config)?);
     connections.set_routes(first_routes(&enrolment));
+
     let parts = NodeParts {
         store,
         trust: trust.clone(),
@@ -162,6 +167,7 @@ pub fn limits(limits: &Limits) -> verbund_tls::Limits {
 
 fn node_config(config: &Config, enrolment: &Enrolment, genesis: Vec<u8>) -> NodeConfig {
     let millis = Duration::from_millis;
+
     NodeConfig {
         // Only the node in the genesis document founds the federation. All others wait for the leader.
         found: enrolment.node == NodeId::mint(0, 1),
@@ -235,12 +241,14 @@ fn open_store(config: &Config, enrolment: &Enrolment) -> Result<Store, ServeErro
         })),
         ..StoreOptions::default()
     };
+
     if made.exists() {
         return match Store::header_of(&dir)? {
             Some(_) => Ok(Store::open(&dir, header, options)?),
             None => Err(ServeError::StoreLost { dir, node: enrolment.node, site: enrolment.site.clone() }),
         };
     }
+
     let store = match Store::header_of(&dir)? {
         Some(_) => Store::open(&dir, header, options)?,
         None => Store::create(&dir, header, options)?,

@@ -62,6 +62,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
     let seen = node.status();
     let (state, _) = node.read_stale();
     let federation = &state.federation().value;
+
     let connected = connected(&seen);
     let fresh = seen.age.is_some_and(|age| age < FRESH);
     let not_after = u64::try_from(about.identity.certificate().not_after).unwrap_or(0) * 1000;
@@ -70,6 +71,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
     let role_of = |role_seen| if given_up.is_some() { Role::Halted } else { role(role_seen) };
     let (total, checkpoints) = waiting(|| (total_bytes(&about.data_dir), node.archive().checkpoints()));
     let disk = Disk { total, free, low_water: about.low_water, writes_refused: seen.low_disk };
+
     let (mut notes, of_voters) = voters(&state, &seen, now);
     let of_coordinators = coordinators::notices(&state, now);
     let of_administrators = administrators::notices(&state, &about.site, now);
@@ -82,6 +84,7 @@ pub async fn status(node: &NodeHandle, about: &About) -> Status {
     notes.extend(seen.ended_copies.iter().filter_map(ended_copy));
     let of_volumes = about.volumes.notices(&state);
     notes.extend(of_volumes.note);
+
     Status {
         federation: FederationRef {
             id: federation.id,
@@ -212,6 +215,7 @@ fn sites(
 ) -> Vec<SiteStatus> {
     let peers: BTreeMap<NodeId, &verbund_node::PeerStatus> = seen.peers.iter().map(|peer| (peer.node, peer)).collect();
     let votes = |node: &NodeId| seen.voters.iter().any(|set| set.contains(node));
+
     let mut sites: BTreeMap<&SiteName, SiteStatus> = BTreeMap::new();
     for site in state.sites() {
         let value = &site.value;
@@ -227,6 +231,7 @@ fn sites(
         };
         sites.insert(&value.name, status);
     }
+
     for (node, site) in state.active_nodes() {
         let id = node.value.id;
         let own = id == seen.node;
@@ -257,6 +262,7 @@ fn sites(
             site.nodes.push(status);
         }
     }
+
     sites.into_values().collect()
 }
 

@@ -140,12 +140,14 @@ impl Sink {
                 // A broken one cannot be closed in order.
                 let _ = tokio::time::timeout(CLOSE, connection.shutdown()).await;
             }
+
             let Err(error) = ended else { return };
             let pause = progress.backoff.next_delay();
             let reason = within(Lang::En, || error.reason());
             tracing::warn!(address = %self.settings.address, reason, retry_in = ?pause,
                 "cannot send audit records to the SIEM; retrying");
             self.delivery.failed(error, SystemClock.now());
+
             tokio::select! {
                 () = tokio::time::sleep(pause) => {}
                 _ = stop.wait_for(|stop| *stop) => return,
@@ -164,11 +166,13 @@ impl Sink {
         // The last record that was written, and the last that was acknowledged.
         let (mut written, mut acknowledged) = (stored, stored);
         self.delivery.resumes_after(stored);
+
         if !reaches(&mut self.applied, stored + 1).await {
             return Ok(());
         }
         let connection = connection.insert(connect(&self.settings).await?);
         let mut byte = [0];
+
         loop {
             tokio::select! {
                 // A collector sends nothing, so this is the end.
@@ -244,6 +248,7 @@ async fn send(
              have them (verbund audit export)"
         );
     }
+
     for record in &batch {
         let frame = message::frame(&message::render(origin, record));
         limited(connection.write_all(&frame)).await?;

@@ -35,6 +35,7 @@ impl Volumes {
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let before = std::mem::take(&mut *known);
         let (mut asks, mut moves) = (Group::default(), Group::default());
+
         for held in state.workloads().filter(|held| !held.value.deleting) {
             let workload = &held.value;
             let stay = match before.get(&workload.name) {
@@ -47,6 +48,7 @@ impl Volumes {
                 if automatic { &mut moves } else { &mut asks }.add(&workload.name, held.changed);
             }
         }
+
         VolumeNotices {
             note: asks.notice("volumes-stay", |names| t!("volumes-status-ask", workloads = names)),
             warning: moves.notice("moves-without-volumes", |names| t!("volumes-status-automatic", workloads = names)),

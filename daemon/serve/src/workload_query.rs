@@ -140,6 +140,7 @@ impl Inquirer {
         // Copies exist only on registered clusters.
         let site = state.cluster(&cluster)?.value.site.clone();
         let carried = Carried { cluster, question: signed.question.clone(), by: signed.by.clone() };
+
         // Most of these clusters have nothing to report, so none of them may delay the answer.
         let many = signed.cluster.is_none() && signed.question.is_about_remains();
         let lost = site != self.0.site && state.presence(&site).is_some_and(|presence| presence.value.lost);
@@ -164,10 +165,12 @@ impl Inquirer {
                 said => return said.into(),
             }
         }
+
         let nodes = state.active_nodes().map(|(node, _)| &node.value);
         let nodes = nodes.filter(|node| node.site == *site && node.id != self.0.me).map(|node| node.id);
         let question = Bytes::from(serde_json::to_vec(carried).unwrap_or_default());
         let mut asked: FuturesUnordered<_> = nodes.map(|node| self.ask_node(node, question.clone())).collect();
+
         while let Some(answer) = asked.next().await {
             match answer {
                 // Another node of the site may have the agent.
@@ -204,6 +207,7 @@ impl Inquirer {
             },
             _ => self.0.node.read_stale().0,
         };
+
         if let Err(refusal) = authorise::authorise(&state, &self.0.site, cluster, question, by, SystemClock.now()) {
             tracing::info!(%cluster, workload = %question.workload(), key = %by.login.key, %refusal,
                 "rejected a user's request about a workload");
@@ -215,6 +219,7 @@ impl Inquirer {
             tracing::info!(%cluster, workload = %question.workload(), %author,
                 "user requested removal of the data that a copy left on a cluster");
         }
+
         match self.0.questions.ask(cluster, question).await {
             Ok(found) => Said::Found(found),
             Err(QueryError::NotHere(_)) => Said::NotConnected,

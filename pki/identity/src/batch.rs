@@ -50,6 +50,7 @@ impl BatchProof {
         if self.size == 0 || self.size > MAX_BATCH || self.index >= self.size {
             return None;
         }
+
         let (mut position, mut last, mut hash) = (self.index, self.size - 1, leaf);
         for sibling in &self.path {
             if last == 0 {
@@ -67,6 +68,7 @@ impl BatchProof {
             position >>= 1;
             last >>= 1;
         }
+
         (last == 0).then_some(hash)
     }
 }

@@ -46,10 +46,12 @@ impl CaCertificate {
         if der.len() > MAX_CERTIFICATE {
             return Err(form(format!("{} bytes, at most {MAX_CERTIFICATE} allowed", der.len())));
         }
+
         let (rest, certificate) = X509Certificate::from_der(der).map_err(|e| form(e.to_string()))?;
         if !rest.is_empty() {
             return Err(form(format!("{} bytes follow its end", rest.len())));
         }
+
         let path_len = ca_path_len(&certificate)?;
         Ok(Self {
             key: public_key(&certificate)?,

@@ -113,15 +113,18 @@ impl Directive {
         if directive.federation != federation.id {
             return Err(DirectiveError::WrongFederation { found: directive.federation });
         }
+
         let (found, current) = (directive.generation, federation.generation);
         // An exclusion stays valid in later generations. Whether a recovery is still to be carried out is checked elsewhere.
         if found > current {
             return Err(DirectiveError::WrongGeneration { found, current });
         }
+
         let (found, current) = (directive.coordinator_set_version, federation.coordinators.version);
         if found != current {
             return Err(DirectiveError::WrongSet { found, current });
         }
+
         let named = directive.order.keys();
         let coordinators = federation.coordinators.keys.iter().map(key_id);
         match coordinators.into_iter().find(|key| named.contains(key)) {
@@ -150,16 +153,19 @@ impl Directive {
         if self.number == 1 && self.predecessor != self.federation.0 {
             return rule("predecessor", phrase::first_follows_federation());
         }
+
         let reason = self.order.reason();
         let long = reason.chars().count() > MAX_REASON;
         if reason.trim().is_empty() || long || reason.chars().any(char::is_control) {
             return rule("reason", phrase::bad_reason(MAX_REASON));
         }
+
         let sites = self.order.sites();
         let names: BTreeSet<_> = sites.iter().map(|site| &site.site).collect();
         if names.len() != sites.len() {
             return rule("sites", phrase::site_twice());
         }
+
         self.order.recovery().map_or(Ok(()), |recovery| recovery::check_form(recovery, self))
     }
 }

@@ -116,12 +116,14 @@ impl Genesis {
         use verbund_model::Algorithm::{P256, P384};
         let rule = |field, reason: &str| Err(GenesisError::Rule { field, reason: reason.to_owned() });
         let all = |keys: &[PublicKey], algorithm| keys.iter().all(|k| k.algorithm() == algorithm && is_on_curve(k));
+
         if self.v != 1 {
             return rule("v", "this daemon knows version 1");
         }
         if !self.coordinators.is_sound() || self.coordinators.version != 1 {
             return rule("coordinators", "wanted n distinct keys and a threshold m with n/2 < m ≤ n, version 1");
         }
+
         if !all(&self.coordinators.keys, P384) {
             return rule("coordinators.keys", "coordinator keys are on P-384");
         }
@@ -140,6 +142,7 @@ impl Genesis {
         if !self.site.addresses.iter().all(Address::is_well_formed) {
             return rule("site.addresses", "an address is not well-formed");
         }
+
         Ok(())
     }
 }

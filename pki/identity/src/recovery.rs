@@ -29,6 +29,7 @@ pub fn longest(recovery: &Recovery) -> Option<&LogEnd> {
 /// survivor's.
 pub(crate) fn check_form(recovery: &Recovery, directive: &Directive) -> Result<(), DirectiveError> {
     let rule = |field, reason| Err(DirectiveError::Rule { field, reason });
+
     let mut nodes = BTreeSet::new();
     for signed in &recovery.ends {
         let end = &signed.end;
@@ -44,6 +45,7 @@ pub(crate) fn check_form(recovery: &Recovery, directive: &Directive) -> Result<(
             return rule("absent", phrase::absent_twice());
         }
     }
+
     let Some(survivor) = recovery.survivors_end() else {
         return rule("survivor", phrase::survivor_silent());
     };

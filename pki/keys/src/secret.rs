@@ -66,11 +66,13 @@ pub fn seal_secret(
     if values.is_empty() {
         return Err(SealSecretError::NoValue);
     }
+
     let random = |_| SealSecretError::Library { what: "the system's random source failed" };
     let mut key = Zeroizing::new([0; KEY]);
     aws_lc_rs::rand::fill(&mut *key).map_err(random)?;
     let mut nonce = [0; NONCE_LEN];
     aws_lc_rs::rand::fill(&mut nonce).map_err(random)?;
+
     let keys = values.keys();
     let mut bytes = values.to_bytes();
     let cipher = cipher(&*key).ok_or(SealSecretError::Library { what: "the cipher rejected the key" })?;
@@ -78,6 +80,7 @@ pub fn seal_secret(
         .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(context.bytes(&keys)), &mut *bytes)
         .map_err(|_| SealSecretError::Library { what: "the cipher failed" })?;
     let ciphertext = [&nonce[..], &bytes[..]].concat();
+
     let mut sealed =
         Sealed { revision: context.revision, keys, ciphertext: Der(ciphertext), recipients: BTreeMap::new() };
     sealed.recipients = seal_key(context, &sealed, &key, to)?;

@@ -220,11 +220,13 @@ impl SiteKeys {
                 `verbund keys rotate ca prepare`";
             return Err(SiteKeysError::Missing { path: self.dir.join(ROOT_KEY), remedy });
         }
+
         let above = succession::root_above(&self.dir, self.ca.certificate())?;
         let path = self.dir.join(above.map_or(ROOT_KEY, |(_, key)| key));
         let root = unlock(&path, KeyLabel::SiteRoot, &access.into())?;
         let key = self.ca.signer().public_key();
         let published = self.publication();
+
         let renewed =
             issue_ca_for(&root, &self.anchor_certificate, key, self.trust_domain(), published, validity, now)?;
         self.put_ca(renewed)
@@ -281,6 +283,7 @@ impl SiteKeys {
             let reason = "this site has its own root, which signs its CA; no other certificate is accepted".to_owned();
             return Err(SiteKeysError::Content { path, reason });
         }
+
         let key = read_key(&dir.join(CA_KEY), KeyLabel::IssuingCa)?;
         let all = Certificate::all_from_file(answer.as_ref()).map_err(AcceptError::Form)?;
         let ours = |c: &&Certificate| c.info().is_ok_and(|info| info.public_key.as_ref() == Some(key.public_key()));
@@ -289,6 +292,7 @@ impl SiteKeys {
             let reason = "it contains none".to_owned();
             return Err(AcceptError::Form(CertificateError::Pem { wanted: "certificates", reason }).into());
         };
+
         let issues = accept_ca(certificate, key.public_key(), &trust_domain, now)?;
         authorities::check_own_name(&authorities::stored(dir)?, certificate, &path)?;
         files::replace(&path, certificate.pem().as_bytes(), files::PUBLIC)?;

@@ -164,6 +164,7 @@ impl Stream for Acceptor {
 /// Accepts connections in a loop. Ends all running handshakes when it ends.
 async fn accept(listener: TcpListener, server: Arc<Server>, sender: mpsc::Sender<Accepted>) {
     let mut handshakes = JoinSet::new();
+
     loop {
         tokio::select! {
             arrival = listener.accept() => match arrival {
@@ -207,6 +208,7 @@ async fn serve(
             }
         }
     };
+
     match tokio::time::timeout(server.gate.limits.handshake, whole).await {
         Ok(None) => {}
         Ok(Some(caller)) => {
@@ -246,16 +248,19 @@ impl Server {
             // Use the main configuration even for an unknown protocol, so that the client gets the right alert (RFC 7301, 3.2).
             _ => self.configs()?.main.clone(),
         };
+
         let tls = match hello.into_stream(config).into_fallible().await {
             Ok(tls) => tls,
             Err((error, stream)) => return Err(HandshakeError::Refused { error, caller: Box::new((stream, slot)) }),
         };
+
         let state = tls.get_ref().1;
         let alpn = match (self.listener, state.alpn_protocol()) {
             // ALPN is optional (RFC 7301). Proxies, scanners and many HTTP libraries do not send it and expect HTTP/1.1.
             (Listener::Admin, None) => Alpn::Http1,
             (_, agreed) => agreed.and_then(Alpn::from_wire).ok_or(HandshakeError::Alpn)?,
         };
+
         let named = state.peer_certificates().is_some();
         let agreed = Agreed { remote, alpn, direction: Direction::Accepted };
         let mut connection = if named {
@@ -265,6 +270,7 @@ impl Server {
         } else {
             return Err(HandshakeError::Anonymous);
         };
+
         slot.settle();
         connection.hold(slot);
         Ok(connection)

@@ -62,11 +62,13 @@ impl Certificate {
         if der.len() > MAX_DER {
             return Err(CertificateError::Der { why: format!("{} bytes; at most {MAX_DER} are allowed", der.len()) });
         }
+
         let parsed = X509Certificate::from_der(der).map_err(|e| CertificateError::Der { why: e.to_string() })?;
         let (rest, certificate) = parsed;
         if !rest.is_empty() {
             return Err(CertificateError::Der { why: format!("{} extra bytes at the end", rest.len()) });
         }
+
         let fault = |e: x509_parser::error::X509Error| CertificateError::Der { why: e.to_string() };
         let usage = certificate.extended_key_usage().map_err(fault)?;
         let names = certificate.subject_alternative_name().map_err(fault)?;
@@ -75,6 +77,7 @@ impl Certificate {
             GeneralName::URI(uri) => Some((*uri).to_owned()),
             _ => None,
         };
+
         Ok(Self {
             key: key_id(&public_key(&certificate)?),
             spki: sha256(certificate.public_key().raw),

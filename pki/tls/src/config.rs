@@ -34,6 +34,7 @@ fn server(
         None => builder.with_no_client_auth(),
     };
     let mut config = builder.with_cert_resolver(identity);
+
     // A resumed session would skip the verification of certificates.
     config.session_storage = Arc::new(NoServerSessionStorage {});
     config.send_tls13_tickets = 0;
@@ -79,6 +80,7 @@ fn client(
         Some(identity) => builder.with_client_cert_resolver(Arc::new(ToMembers(identity.clone()))),
         None => builder.with_no_client_auth(),
     };
+
     config.resumption = Resumption::disabled();
     config.enable_early_data = false;
     // Servers are identified by their SPIFFE id, so a host name is not needed and would only reveal information.

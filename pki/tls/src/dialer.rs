@@ -167,6 +167,7 @@ impl Dialer {
                 outcome.map_err(|error| (address.clone(), error))
             }
         };
+
         let connected = race(addresses.iter().take(MAX_ADDRESSES), self.stagger, limited).await;
         connected.map_err(|attempts| DialError { target, alpn, attempts })
     }

@@ -100,11 +100,13 @@ impl Work {
         let mut routes = self.connections.0.routes.subscribe();
         loop {
             self.prune();
+
             let now = Instant::now();
             let fresh = |kept: &&ReverseConnection| kept.is_spare() && now < kept.stale_at;
             let spares = self.kept.iter().filter(fresh).count();
             let used = self.kept.iter().filter(|kept| kept.switch.is_used()).count();
             let wanted = spares < self.settings.spares && spares + used < self.settings.most;
+
             if !wanted {
                 // Close old idle connections only once there are new ones.
                 self.kept.retain(|kept| !kept.is_spare() || now < kept.stale_at);
@@ -112,6 +114,7 @@ impl Work {
                 self.add().await;
                 continue;
             }
+
             let spares = self.kept.iter().filter(|kept| kept.is_spare());
             let wake = if wanted { Some(self.not_before) } else { spares.map(|kept| kept.stale_at).min() };
             tokio::select! {

@@ -62,11 +62,13 @@ impl Lists {
         }
         let listed = bundle.domains.get(domain);
         let listed = listed.ok_or_else(|| RevocationError::new(format!("unknown trust domain {domain}")))?;
+
         let issuer = as_anchored(listed, issuer);
         let list = RevocationList::prove(der, issuer, listed)?;
         if bundle.refused_keys.contains(&list.issuer) {
             return Err(RevocationError::new(format!("the key {} of its CA was excluded or retired", list.issuer)));
         }
+
         let known = self.held.entry((domain.clone(), list.issuer)).or_default();
         if known.iter().any(|held| held.der == der) {
             return Ok(ListUpdate::Known);
@@ -81,9 +83,11 @@ impl Lists {
                 list.number
             )));
         }
+
         let update = ListUpdate::New(list.issuer);
         known.push(HeldList { domain: domain.clone(), list, der: der.to_vec(), issuer: issuer.to_vec() });
         known.sort_by_key(|held| Reverse(held.list.number));
+
         let mut needed: Vec<HeldList> = Vec::new();
         for held in known.drain(..) {
             if needed.is_empty()

@@ -119,6 +119,7 @@ impl PeerConnection {
             if let Err(error) = self.switch.check() {
                 return Poll::Ready(error);
             }
+
             let mut space = [0; 512];
             let mut buffer = ReadBuf::new(&mut space);
             match Pin::new(&mut self.tls).poll_read(cx, &mut buffer) {
@@ -171,6 +172,7 @@ impl AsyncRead for PeerConnection {
     fn poll_read(self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let connection = self.get_mut();
         connection.switch.check()?;
+
         if connection.handed < connection.early.len() {
             connection.switch.mark_used()?;
             let rest = &connection.early[connection.handed..];
@@ -183,12 +185,14 @@ impl AsyncRead for PeerConnection {
             }
             return Poll::Ready(Ok(()));
         }
+
         let before = buf.filled().len();
         let poll = Pin::new(&mut connection.tls).poll_read(cx, buf);
         if poll.is_pending() {
             connection.switch.wait_reading(cx)?;
             return Poll::Pending;
         }
+
         ready!(poll)?;
         if buf.filled().len() > before {
             // Do not return data that arrived while the connection was being closed.

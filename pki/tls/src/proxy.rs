@@ -107,10 +107,12 @@ impl Proxy {
         let request = format!("CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n{auth}\r\n");
         let io = |source| ProxyError::Io { proxy: self.address.clone(), source };
         stream.write_all(request.as_bytes()).await.map_err(io)?;
+
         let answer = self.answer(stream).await?;
         let status = String::from_utf8_lossy(answer.split(|&b| b == b'\r').next().unwrap_or_default()).into_owned();
         let mut words = status.split(' ');
         let version = words.next().is_some_and(|word| word == "HTTP/1.1" || word == "HTTP/1.0");
+
         match (version, words.next()) {
             (true, Some(code)) if code.len() == 3 && code.starts_with('2') => Ok(()),
             (true, Some("407")) => Err(ProxyError::Unauthorised { proxy: self.address.clone() }),

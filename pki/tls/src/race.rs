@@ -18,6 +18,7 @@ where
     let mut rest = addresses.into_iter().peekable();
     let mut running = FuturesUnordered::new();
     let mut errors = Vec::new();
+
     loop {
         running.extend(rest.next().map(&attempt));
         let outcome = match rest.peek() {

@@ -35,6 +35,7 @@ impl Repeats {
             *logged = LoggedEvent { at: now, since: 0 };
             return Some(unlogged);
         }
+
         if all.len() >= MAX_EVENTS {
             all.retain(|_, logged| now.duration_since(logged.at) < INTERVAL);
         }
@@ -42,6 +43,7 @@ impl Repeats {
         if all.len() >= MAX_EVENTS {
             return None;
         }
+
         all.insert(what, LoggedEvent { at: now, since: 0 });
         Some(0)
     }

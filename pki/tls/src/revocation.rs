@@ -52,6 +52,7 @@ impl RevocationList {
         if crl.len() > MAX_DER {
             return refuse(format!("{} bytes; at most {MAX_DER} are allowed", crl.len()));
         }
+
         let unreadable = |what: &str, why: String| RevocationError(format!("cannot read {what}: {why}"));
         let facts = Certificate::read(issuer).map_err(|e| unreadable("its CA's certificate", e.to_string()))?;
         let (_, ca) =
@@ -62,6 +63,7 @@ impl RevocationList {
         }
         // webpki rejects partial and delta lists, which are not supported.
         webpki::OwnedCertRevocationList::from_der(crl).map_err(|e| unreadable("it", e.to_string()))?;
+
         if !facts.is_ca || !may_sign_lists(&ca) {
             return refuse("its issuer may not sign revocation lists".to_owned());
         }
@@ -77,6 +79,7 @@ impl RevocationList {
         if !is_signed(&ca, list.tbs_cert_list.as_ref(), &list.signature_value.data) {
             return refuse("its signature does not match its CA".to_owned());
         }
+
         let Some(next_update) = list.next_update() else {
             return refuse("the time of the next update is missing (RFC 5280, 5.1.2.5)".to_owned());
         };
@@ -84,6 +87,7 @@ impl RevocationList {
         let Some(number) = number.filter(|number| number.len() <= 8) else {
             return refuse("the number is missing, or has more than 64 bits (RFC 5280, 5.2.3)".to_owned());
         };
+
         Ok(Self {
             issuer: facts.key,
             issuer_spki: facts.spki,

@@ -70,6 +70,7 @@ pub fn may_call(subject: Option<&Subject>, service: Service) -> bool {
         Some(Subject::Workload(_)) => Workload,
         None => Nobody,
     };
+
     #[rustfmt::skip]
     let allowed = match service {
         //                                 node   agent   user   workload   nobody

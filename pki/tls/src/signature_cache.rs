@@ -34,11 +34,13 @@ impl SignatureVerificationAlgorithm for CachedAlgorithm {
             bytes.extend(part);
         }
         let of = sha256(&bytes);
+
         let good = || VALID.lock().unwrap_or_else(PoisonError::into_inner);
         if good().contains(&of) {
             return Ok(());
         }
         self.0.verify_signature(key, message, signature)?;
+
         let mut good = good();
         if good.len() >= MAX_CACHED {
             good.clear();

@@ -206,14 +206,17 @@ impl Trust {
         if got <= current {
             return Err(BundleError::Stale { got, current });
         }
+
         lists.follow(&before.bundle, &bundle, self.now());
         let after = Arc::new(Compiled::new(bundle, &lists));
         let faults = after.faults();
         report(&faults);
+
         // New handshakes use the new bundle from here on. Connections accepted under the old one are in the table.
         self.compiled.store(after.clone());
         let lives = self.snapshot();
         let mut closed = close(&lives, |live| excluded(&after, &live.certificates, &live.peer.id));
+
         // `excluded` has checked all keys in the peers' chains, but not the keys of anchors, because peers need not send those.
         let newly_refused =
             |key: &KeyId| after.bundle.refused_keys.contains(key) && !before.bundle.refused_keys.contains(key);
@@ -228,6 +231,7 @@ impl Trust {
         };
         let affected: Vec<_> = lives.into_iter().filter(changed).collect();
         closed.extend(close(&affected, |live| self.verify(&live.chain, live.role).map(drop)));
+
         Ok(Applied { sequence: got, closed, faults })
     }
 

@@ -78,6 +78,7 @@ fn check_leaving(
     let anchor = domain.anchors.iter().find(|anchor| anchor.trust.subject_public_key_info == *key);
     let Some((leaving, anchor)) = leaving.zip(anchor) else { return Ok(()) };
     let Some(known) = leaving.get(&anchor.certificate.key) else { return Ok(()) };
+
     let below = match path.intermediate_certificates().next_back() {
         Some(ca) => {
             let spki = sha256(&ca.subject_public_key_info());
@@ -95,6 +96,7 @@ fn check_revoked(domain: &Anchored, path: &VerifiedPath<'_>, now: UnixTime) -> R
     let key = &path.anchor().subject_public_key_info;
     let anchor = domain.anchors.iter().find(|anchor| anchor.trust.subject_public_key_info == *key);
     let anchor = anchor.ok_or(webpki::Error::UnknownIssuer)?.certificate.spki;
+
     // From the leaf upwards, each with the key of its issuer.
     let serials = path.intermediate_certificates().map(|ca| ca.serial().to_vec());
     let serials = std::iter::once(path.end_entity().serial().to_vec()).chain(serials);
@@ -166,6 +168,7 @@ fn usable_anchors(
             usable.push(anchor.trust.clone());
         }
     }
+
     match (usable.is_empty(), refused) {
         (false, _) => Ok(usable),
         (true, Some(key)) => Err(TrustError::RefusedKey { id: id.clone(), key }),
@@ -205,6 +208,7 @@ fn verify_path(
     if !leaf.may_act_as(role) || (role == Role::Server && !matches!(id.subject, Subject::Node(_))) {
         return Err(TrustError::Usage { id: id.clone(), role });
     }
+
     let usage = match role {
         Role::Server => KeyUsage::server_auth(),
         Role::Client => KeyUsage::client_auth(),
@@ -218,6 +222,7 @@ fn verify_path(
             .with_expiration_policy(ExpirationPolicy::Enforce)
             .build()
     });
+
     let refuse = |error| explain(error, id);
     let end_entity = EndEntityCert::try_from(&chain[0]).map_err(refuse)?;
     let path = end_entity.verify_for_usage(

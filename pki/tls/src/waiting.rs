@@ -37,6 +37,7 @@ impl Waiting {
     pub(crate) fn park(self: &Arc<Self>, id: SpiffeId, mut connection: PeerConnection) {
         let number = self.next.fetch_add(1, Ordering::Relaxed);
         let (claim, claimed) = oneshot::channel::<oneshot::Sender<PeerConnection>>();
+
         {
             let mut parked = self.parked();
             let queue = parked.entry(id.clone()).or_default();
@@ -46,6 +47,7 @@ impl Waiting {
                 queue.pop_front();
             }
         }
+
         // A weak reference, so that dropping the pool drops the claims and thereby ends the tasks.
         let pool = Arc::downgrade(self);
         tokio::spawn(async move {
@@ -66,6 +68,7 @@ impl Waiting {
                 }
             }
         });
+
         self.arrived.notify_waiters();
     }
 

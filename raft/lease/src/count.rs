@@ -99,6 +99,7 @@ pub fn count<'a>(statements: impl IntoIterator<Item = &'a Statement>, demand: &D
             return Err(CountError::Twice { node });
         }
     }
+
     enough(&nodes, demand)
 }
 

@@ -161,6 +161,7 @@ impl GuardGrants {
         if gone == Gone::Expired {
             self.have_ended(workload, now)?;
         }
+
         self.stop(workload, epoch);
         let (cluster, incarnation) = (holder.cluster().clone(), holder.incarnation());
         Ok(Stopped { cluster, workload: workload.clone(), epoch, incarnation })

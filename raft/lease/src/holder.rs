@@ -95,12 +95,14 @@ impl Holder {
             }
             self.check_incarnation(granted.incarnation)?;
         }
+
         let generation = desired.lease.map(|granted| granted.generation);
         // The lease continues in the generation that replaces its own, so that nothing stops (rule 14). Each voter that granted it
         // sees the opening only afterwards, and waits L + m from then on (rule 6).
         let continues = |(held, until): (Generation, Tick)| {
             generation.filter(|open| matches!(open.0.checked_sub(held.0), Some(0 | 1))).map(|open| (open, until))
         };
+
         self.lease = self.lease.and_then(continues);
         self.sent.retain(|_, sent| Some(sent.generation) == generation);
         self.known = Some((desired.index, desired.lease));
@@ -129,10 +131,12 @@ impl Holder {
         }
         let (_, granted) = self.known.ok_or(RenewError::NotRead)?;
         let Granted { generation, terms, .. } = granted.ok_or(RenewError::NoneOpen)?;
+
         self.sent.retain(|_, sent| now < sent.until());
         while self.sent.len() >= RENEWALS {
             self.sent.pop_first();
         }
+
         self.count.0 += 1;
         let sent = Sent { at: now, generation, length: terms.length, answers: BTreeMap::new() };
         self.sent.insert(self.count, sent);

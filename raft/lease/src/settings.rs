@@ -170,6 +170,7 @@ impl LeaseSettings {
             ("the stop budget", self.stop_budget),
             ("the activation", self.activation),
         ];
+
         if let Some((what, _)) = spans[..4].iter().find(|(_, value)| *value == 0) {
             return Err(SettingsError::Zero { what });
         }
@@ -179,6 +180,7 @@ impl LeaseSettings {
         if self.drift_ppm >= 500_000 {
             return Err(SettingsError::Drift { drift_ppm: self.drift_ppm });
         }
+
         let needed = self.least_margin();
         if self.margin < needed {
             let Self { margin, length, drift_ppm, .. } = *self;

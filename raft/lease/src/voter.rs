@@ -113,6 +113,7 @@ impl Voter {
         if self.lost {
             return Err(Refused::Lost);
         }
+
         self.see_membership(view, now);
         // Rule 4: without the entries before its effective membership, a voter may not know that this membership was
         // committed. It could grant a lease under a membership that others have already left.
@@ -120,6 +121,7 @@ impl Voter {
         if view.applied < needed {
             return Err(Refused::Behind { needed, applied: view.applied });
         }
+
         let lease = self.open(&renewal.cluster, renewal.generation, view, now)?;
         if self.refuses(&renewal.cluster, renewal.generation) {
             return Err(Refused::Ended { generation: renewal.generation });
@@ -129,6 +131,7 @@ impl Voter {
         if renewal.length > allowed.length {
             return Err(Refused::TooLong { asked: renewal.length, allowed: allowed.length });
         }
+
         self.entry(&renewal.cluster, lease, now).grant(now);
         Ok(Answer { renewal: renewal.clone(), voter: self.identity.node, membership: view.effective })
     }
@@ -148,6 +151,7 @@ impl Voter {
         if self.lost {
             return Err(CannotClose::Lost);
         }
+
         self.see_membership(view, now);
         let lease = self.open(cluster, generation, view, now).map_err(|refused| match refused {
             Refused::NotOpen { asked, open } => CannotClose::NotOpen { asked, open },
@@ -157,6 +161,7 @@ impl Voter {
         if now < until {
             return Err(CannotClose::Waiting { until });
         }
+
         if self.refused.get(cluster).is_some_and(|&highest| highest >= generation) {
             let finding = VoterFinding::LeaseEnded { cluster: cluster.clone(), generation: generation.0 };
             return Ok(Closing::Statement(self.identity.state(finding, view.effective)));

@@ -42,15 +42,18 @@ impl State {
             Authentication::Passkey { .. } => return Err(not_enabled(phrase::passkey_authors())),
             Authentication::Gateway { .. } => return Err(not_enabled(phrase::gateway_authors())),
         };
+
         let statement = self.read_statement(&envelope.payload).map_err(statement_refusal)?;
         Self::check_statement_form(&envelope, &statement)?;
         self.check_federation(&statement)?;
+
         let registered = self.check_key(&envelope.key)?;
         self.check_algorithm(registered)?;
         let author = &registered.key;
         if !is_fixed_form(author.algorithm(), signature) || !verifier.verify_envelope(author, &envelope) {
             return Err(Refusal::BadSignature { key: envelope.key });
         }
+
         let owner = registered.owner.clone();
         Ok(Authenticated { payload: envelope.payload_hash(), key: envelope.key, owner, statement })
     }
@@ -110,6 +113,7 @@ impl State {
         if registered.revoked {
             return Err(Refusal::KeyRevoked { key: *key });
         }
+
         match &registered.owner {
             KeyOwner::Coordinator | KeyOwner::Invitation => {}
             KeyOwner::User { organisation, .. } => self.check_organisation(organisation)?,

@@ -309,6 +309,7 @@ pub(crate) fn may(
         (Needed::Agent(wanted), KeyOwner::Agent { cluster }) => cluster == *wanted,
         (Needed::Role(..) | Needed::CoordinatorOr(..) | Needed::Agent(_), _) => false,
     };
+
     if allowed {
         return match needed {
             // The operator of an excluded site may still be an active member, but the site's resources can no longer be changed.
@@ -325,6 +326,7 @@ pub(crate) fn may(
             _ => Ok(()),
         };
     }
+
     Err(Refusal::NotAuthorised { author: author(key, owner), needed: needed.to_phrase() })
 }
 

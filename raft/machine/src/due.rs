@@ -84,6 +84,7 @@ impl State {
     pub fn concerned_since(&self, before: &Self) -> BTreeSet<WorkloadName> {
         let mut found = BTreeSet::new();
         let (now, before) = (&self.tables, &before.tables);
+
         found.extend(now.consents.differences(&before.consents).filter_map(either).map(|c| c.value.workload.clone()));
         found.extend(
             now.licence_vetoes.differences(&before.licence_vetoes).filter_map(either).map(|v| v.value.workload.clone()),
@@ -93,6 +94,7 @@ impl State {
         );
         found.extend(now.secrets.differences(&before.secrets).filter_map(either).map(|s| s.value.workload.clone()));
         found.extend(now.workloads.differences(&before.workloads).filter_map(either).map(|w| w.value.name.clone()));
+
         for (old, new) in now.evidence.differences(&before.evidence) {
             for evidence in [old, new].into_iter().flatten() {
                 self.copies_under(&evidence.value.subject, &mut found);
@@ -102,6 +104,7 @@ impl State {
             let evidence = new.or(old).and_then(|review| self.find::<Evidence>(&review.value.evidence));
             evidence.into_iter().for_each(|held| self.copies_under(&held.value.subject, &mut found));
         }
+
         for (old, new) in now.clusters.differences(&before.clusters) {
             if old.map(|held| lasting(&held.value)) != new.map(|held| lasting(&held.value)) {
                 new.or(old).into_iter().for_each(|held| self.copies_on(&held.value.name, &mut found));
@@ -121,6 +124,7 @@ impl State {
                 names.into_iter().flat_map(own).for_each(|site| self.copies_at(&site.value.name, &mut found));
             }
         }
+
         found
     }
 

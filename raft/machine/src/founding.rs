@@ -33,6 +33,7 @@ impl State {
             let reason = format!("it is {}, and this daemon knows formats up to {FORMAT}: update it", genesis.format);
             return Err(rule("format", reason));
         }
+
         let mut founding = Founding { tables: Tables::default(), time: genesis.time };
         founding.put(federation(&genesis, id));
         let timings = genesis.timings.unwrap_or_default();
@@ -40,6 +41,7 @@ impl State {
         founding.put(TimingsInForce { timings, ..TimingsInForce::default() });
         let policy = PolicyName::new(FIRST_POLICY).map_err(|e| rule("policy", e.to_string()))?;
         founding.put(Policy { name: policy, document: genesis.policy.clone() });
+
         founding.organisation(&genesis)?;
         founding.site(&genesis)?;
         for key in &genesis.coordinators.keys {
@@ -48,10 +50,12 @@ impl State {
         for mark in marks {
             founding.tables.marks.put(mark, Marked(genesis.site.name.clone()));
         }
+
         founding.tables.targets.put(0, Target(BTreeSet::from([NodeId::mint(0, 1)])));
         let (membership, membership_id) = Default::default();
         let single = Single { membership, membership_id, nodes_minted: 1, format: genesis.format };
         founding.tables.single.put((), single);
+
         let index: Index = founding.tables.index();
         let progress =
             Progress { applied: LogId::default(), time: genesis.time, chain: chain_start(bytes), entries: 0 };
@@ -90,6 +94,7 @@ impl Founding {
             maintenance: Maintenance::default(),
             standing: Standing::Active,
         });
+
         self.put(User { organisation: first.name.clone(), id: first.administrator.clone() });
         self.put(RoleBinding {
             organisation: first.name.clone(),
@@ -120,6 +125,7 @@ impl Founding {
             standing: Standing::Active,
             succession: None,
         });
+
         let id = NodeId::mint(0, 1);
         self.put(Node {
             id,

@@ -106,6 +106,7 @@ impl State {
         let reach = self.reach(order);
         let after = self.without(&reach);
         let named = order.keys();
+
         Impact {
             index: self.applied().index,
             possible: after.active_nodes().next().is_some(),
@@ -199,10 +200,12 @@ impl State {
             copy.role != CopyRole::Stopping && cluster.is_some_and(|cluster| sites.contains(&cluster.value.site))
         };
         let leaving: Vec<&PlacedCopy> = before.copies.iter().filter(is_there).collect();
+
         let stays = |copy: &&PlacedCopy| {
             let old = before.copies.iter().find(|old| old.cluster == copy.cluster);
             copy.role == CopyRole::Stopping || old.is_some_and(|old| old.role == copy.role && old.epoch == copy.epoch)
         };
+
         Some(Moved {
             workload: workload.name.clone(),
             organisation: workload.organisation.clone(),
@@ -231,8 +234,10 @@ impl State {
         for organisation in order.organisations().iter().filter(|name| self.organisation(name).is_none()) {
             strays.insert(format!("organisation {organisation}"));
         }
+
         let stays = |node: &NodeId| !self.node(node).is_some_and(|node| reach.sites.contains(&node.value.site));
         strays.extend(order.nodes().iter().filter(|node| stays(node)).map(|node| format!("node {node}")));
+
         for key in order.keys() {
             let Some(registered) = self.key(&key) else { continue };
             use verbund_model::resource::KeyOwner as K;
@@ -249,6 +254,7 @@ impl State {
                 strays.insert(format!("key {key}"));
             }
         }
+
         strays
     }
 }

@@ -106,6 +106,7 @@ impl Index {
         } else {
             remove_from_inventory(&mut self.inventory, object);
         }
+
         match object {
             Object::Organisation(held) => self.organisation(&held.value, present),
             Object::User(held) => self.count(&held.value.organisation, present, |counts| &mut counts.users),

@@ -45,6 +45,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
     let user = |organisation: &verbund_model::OrgName, user: &verbund_model::UserId| {
         about::<User>(state, &(organisation.clone(), user.clone()))
     };
+
     Some(match command {
         C::OpenSession {}
         | C::AddNode { .. }

@@ -100,6 +100,7 @@ impl AuditRecord {
         for number in [self.at.term, self.at.node, self.at.index, self.time] {
             hasher.update(number.to_be_bytes());
         }
+
         match &self.entry {
             RecordedEntry::Blank => part(&mut hasher, 0, &[]),
             RecordedEntry::Membership { membership, basis } => {
@@ -112,6 +113,7 @@ impl AuditRecord {
                 part(&mut hasher, 3, &postcard::to_stdvec(&(membership, directive)).unwrap_or_default());
             }
         }
+
         match &self.outcome {
             None => part(&mut hasher, 0, &[]),
             Some(outcome) => part(&mut hasher, 1, &postcard::to_stdvec(outcome).unwrap_or_default()),

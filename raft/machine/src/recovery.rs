@@ -213,6 +213,7 @@ impl State {
     ) -> Applied {
         let now = self.progress.time;
         let entry = RecordedEntry::Founding { membership: membership.clone(), directive: signed.clone() };
+
         let founding = match self.vet_founding(membership, signed, verifier) {
             Ok(founding) => founding,
             Err(error) => {
@@ -221,12 +222,14 @@ impl State {
                 return Applied { alarm, ..self.close(at, now, entry, Some(Outcome::Refused(refusal))) };
             }
         };
+
         let (hash, node) = (Directive::hash_of(signed), founding.founder);
         let author = coordinators(self, hash);
         let mut act = CommandContext::new(self, verifier, &author, now, at.index);
         act.begin_generation(&founding, signed, hash);
         let (events, forked) = (act.events, act.forked);
         self.set_membership(at, membership.clone());
+
         let outcome = Outcome::Accepted(Accepted::Admitted { node });
         let alarm = forked.map(|number| Alarm::ForkedDirectives { at, number });
         Applied { events, alarm, ..self.close(at, now, entry, Some(outcome)) }

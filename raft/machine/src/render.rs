@@ -79,6 +79,7 @@ pub(crate) fn resource<T: Stored>(held: &Versioned<T>) -> Resource {
     let mut spec = fields(&held.value);
     let mut status: Map<String, Value> =
         shape.status.iter().filter_map(|field| spec.remove(*field).map(|value| ((*field).to_owned(), value))).collect();
+
     for field in NAMING {
         spec.remove(field);
     }
@@ -94,6 +95,7 @@ pub(crate) fn resource<T: Stored>(held: &Versioned<T>) -> Resource {
             spec.extend(inner);
         }
     }
+
     Resource {
         api_version: API_VERSION.to_owned(),
         kind: T::KIND,

@@ -110,6 +110,7 @@ impl CommandContext<'_> {
         let Some(session) = found.filter(|session| self.now <= forgotten_at(session)).cloned() else {
             return Outcome::Refused(Refusal::NoSession { session: number });
         };
+
         let oldest = oldest(session.highest);
         if sequence < oldest {
             return Outcome::Refused(Refusal::SequenceTooOld { sequence, oldest });
@@ -117,14 +118,17 @@ impl CommandContext<'_> {
         if sequence == 0 {
             return Outcome::Refused(Refusal::SequenceReused { sequence }); // it was used to open the session
         }
+
         if let Some(first) = self.state.tables.answers.get(&(session.id, sequence)) {
             let same = first.payload == self.author.payload;
             let reused = Outcome::Refused(Refusal::SequenceReused { sequence });
             return if same { first.outcome.clone().into() } else { reused };
         }
+
         if self.now >= session.until {
             return Outcome::Refused(Refusal::NoSession { session: number });
         }
+
         // A refusal is stored, too: what was refused as valid for too long must not be applied when it is sent again
         // later.
         let outcome = outcome(self.check_validity().and_then(|()| self.decide()));

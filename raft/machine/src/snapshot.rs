@@ -127,9 +127,11 @@ impl Restore {
         self.records += 1;
         let tag = record.first().copied();
         let order = |wanted| RestoreError::Order { record: number, tag, wanted };
+
         if self.trailer.is_some() {
             return Err(order("nothing"));
         }
+
         match (tag, self.header.is_some()) {
             (Some(HEADER), false) => self.header = Some(read_header(record)?),
             (_, false) => return Err(order("the header")),
@@ -154,16 +156,19 @@ impl Restore {
         else {
             return Err(cut);
         };
+
         same("number of entries", &(self.tables.len() as u64), &entries)?;
         same("header", &header, &wanted_header)?;
         same("state hash", &self.tables.sum().to_hash(), &state)?;
         same("number of federations", &self.tables.federation.len(), &1)?;
         same("number of timings", &self.tables.timings.len(), &1)?;
         same("number of memberships", &self.tables.single.len(), &1)?;
+
         let switched_on = self.tables.single.get(&()).map_or(0, |single| single.format);
         if switched_on > crate::format::FORMAT {
             return Err(RestoreError::SwitchedOn { found: switched_on, known: crate::format::FORMAT });
         }
+
         let index = self.tables.index();
         let state = State { genesis, progress, tables: self.tables, index };
         same("genesis", &state.federation().value.id.0, &sha256(&state.genesis))?;

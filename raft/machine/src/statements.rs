@@ -58,6 +58,7 @@ impl State {
         let (membership, in_force) = self.membership();
         let voters = Voters::new(membership.configs.clone());
         let federation = &self.federation().value;
+
         let demand = Demand {
             federation: federation.id,
             federation_generation: federation.generation,
@@ -66,6 +67,7 @@ impl State {
             voters: &voters,
             strictness,
         };
+
         let stated: Vec<Statement> = statements.iter().map(|signed| self.stated(finding, signed)).collect();
         count(&stated, &demand)
     }

@@ -93,6 +93,7 @@ impl State {
         {
             return Ok(());
         }
+
         let oldest = self.oldest_basis();
         let target = self.voter_target(basis).filter(|_| basis >= oldest);
         let target = target.ok_or(VetError::BasisTooOld { basis, oldest })?;
@@ -100,6 +101,7 @@ impl State {
         let (Some(from), Some(going_to)) = (current.configs.first(), current.configs.last()) else {
             return Ok(()); // never: `current` has voters, or the first rule applied
         };
+
         let wanted = if current.configs.len() == 2 && from == target {
             vec![target.clone()]
         } else {
@@ -108,6 +110,7 @@ impl State {
         if proposed.configs == wanted && target != going_to {
             return Ok(());
         }
+
         let wanted = if target == going_to { vec![target.clone()] } else { wanted };
         Err(VetError::Voters {
             current: Voters(current.configs.clone()),

@@ -84,6 +84,7 @@ fn candidates(state: &State) -> Vec<Candidate> {
     // During a joint change, the later set is the target.
     let voting = state.membership().0.configs.last();
     let settled = !is_verdict_pending(state);
+
     let candidate = |(node, site): (&crate::Held<verbund_model::resource::Node>, &crate::Held<_>)| {
         let site: &Site = &site.value;
         Candidate {
@@ -95,6 +96,7 @@ fn candidates(state: &State) -> Vec<Candidate> {
             suspended: settled && state.format() >= SUSPENDED_LOSE_VOTES && is_suspended(state, site),
         }
     };
+
     // A leaving site gives up its vote early, as long as another one can take it.
     let stays = |site: &crate::Held<verbund_model::resource::Site>| site.value.standing != Standing::Leaving;
     let any_stays = state.active_nodes().any(|(_, site)| stays(site));

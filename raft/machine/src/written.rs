@@ -89,6 +89,7 @@ impl CommandContext<'_> {
         if let Some(old) = old.as_ref().filter(|old| old.value == *value) {
             return Ok(Accepted::Unchanged { version: old.version });
         }
+
         // The right to write the old content was checked before. The new content needs it, too, so that nobody writes
         // on behalf of others.
         authority::may(self.state, value.writer(self.state), &self.author.key, &self.author.owner, self.now)?;
@@ -101,6 +102,7 @@ impl CommandContext<'_> {
                 T::MAX_COUNT,
             )?;
         }
+
         self.put(value.clone());
         T::follow(old.as_ref(), Some(value), self);
         Ok(self.changed())

@@ -273,6 +273,7 @@ impl Refusal {
         if self.lacks_words() {
             return phrase::refused_before();
         }
+
         match self {
             Self::Malformed { reason } => phrase::malformed(reason),
             Self::TooLarge { what, found, limit } => phrase::too_large(what, found, limit),

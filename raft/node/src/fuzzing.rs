@@ -41,6 +41,7 @@ fn kind<M: Message>(samples: impl IntoIterator<Item = M>, rewrite: fn(&[u8]) -> 
 pub fn raft_messages() -> Vec<PeerMessage> {
     let (vote, last) = (Vote::new_committed(3, 1), codec::log_id(3, 1, 7));
     let replies = [Ok(Some(last)), Err(StreamAppendError::Conflict(last)), Err(StreamAppendError::HigherVote(vote))];
+
     vec![
         kind([wire::vote_request(&VoteRequest::new(vote, Some(last)))], |bytes| {
             Some(wire::vote_request(&wire::read_vote_request(&decode(bytes)?).ok()?).encode_to_vec())
@@ -89,6 +90,7 @@ pub fn other_messages() -> Vec<PeerMessage> {
         outcomes.map(|outcome| Ok(Submitted { outcome, index: 7 })).into_iter().chain([Err(SubmitError::NoLeader)]);
     let process = |address: &str| Some(proto::Process { start: 1, address: address.to_owned() });
     let refusal = PeerRefusal::ForgedMembership { index: 7, why: "not planned".to_owned() };
+
     vec![
         kind(results.map(write_result), |bytes| Some(write_result(read_result(decode(bytes)?)).encode_to_vec())),
         kind([proto::RunsTwice { first: process("192.0.2.1"), second: process("2001:db8::1") }], |bytes| {

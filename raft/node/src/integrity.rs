@@ -98,6 +98,7 @@ impl HeadTracker {
         store: &Store,
     ) -> Result<Self, StoreFailure> {
         let witness = Witness::open(store.tables().clone(), local.generation, settings.interval * KEEP)?;
+
         Ok(Self {
             started: Instant::now(),
             held_leases: Arc::new(HeldLeases::new(local.clone())),
@@ -140,6 +141,7 @@ impl HeadTracker {
             tracing::debug!(%error, "log closed; not signing a log head");
             return;
         }
+
         let wanted = self.marks(newest.index);
         for index in wanted.iter().copied() {
             if self.known_heads().own.contains_key(&index) {
@@ -148,6 +150,7 @@ impl HeadTracker {
             let Some(signed) = self.ring.at(index).and_then(|head| self.sign(head)) else { continue };
             self.known_heads().own.insert(index, signed);
         }
+
         let mut known_heads = self.known_heads();
         known_heads.note_applied(newest.index, Instant::now());
         known_heads.keep_own(&wanted, newest.index);
@@ -180,6 +183,7 @@ impl HeadTracker {
             let outgoing = known_heads.outgoing(&self.marks(newest), members);
             known_heads.told = Some(outgoing);
         }
+
         let few = known_heads.seen.nodes() <= exchange::RELAYS;
         // It was set above.
         let (own, relayed, members) = known_heads.told.as_ref().map_or_else(Default::default, |told| {
@@ -188,6 +192,7 @@ impl HeadTracker {
             (own.clone(), told.proofs.iter().chain(others).cloned().collect::<Vec<Bytes>>(), told.members)
         });
         drop(known_heads);
+
         let [directives, receipts] = self.directive_store.digests().map(|digest| digest.0.to_vec().into());
         let clock = self.local.clock.now();
         let (low_disk, full_disk) = (self.disk.is_low(), self.disk.is_full());
@@ -221,6 +226,7 @@ impl HeadTracker {
     pub(crate) fn take(&self, from: NodeId, message: &proto::HeadsMessage) {
         self.local.peer_clocks.note(from, message.clock);
         self.held_leases.take(from, &message.unheld);
+
         let mut known_heads = self.known_heads();
         known_heads.heard.insert(from, (Instant::now(), message.members));
         known_heads.leader_contact.note(from, message.hears_no_leader, Instant::now());
@@ -230,6 +236,7 @@ impl HeadTracker {
         } else {
             known_heads.low_disks.remove(&from);
         }
+
         let own = message.own.iter().map(|bytes| (bytes, true));
         let all = own.chain(message.relayed.iter().map(|bytes| (bytes, false))).take(MOST);
         let new: Vec<(&Bytes, bool)> = all.filter(|(bytes, _)| !known_heads.knows(bytes)).collect();
@@ -237,6 +244,7 @@ impl HeadTracker {
         if new.is_empty() {
             return;
         }
+
         for (bytes, is_own) in new {
             let Ok(head) = serde_json::from_slice::<SignedHead>(bytes) else { continue };
             if is_own && head.node != from || self.is_settled(&head) {
@@ -247,6 +255,7 @@ impl HeadTracker {
                 self.known_heads().remember(bytes);
             }
         }
+
         self.judge();
     }
 
@@ -312,6 +321,7 @@ impl HeadTracker {
         if differing.is_empty() {
             return;
         }
+
         let i_vote = voters.contains(&me);
         for head in &differing {
             let index = head.head.index;
@@ -326,6 +336,7 @@ impl HeadTracker {
                 self.fork(index, other, head.clone());
             }
         }
+
         let against: Vec<NodeId> = differing.iter().map(|h| h.node).filter(|node| voters.contains(node)).collect();
         if !i_vote && against.len() * 2 > voters.len() {
             let own = differing.iter().find_map(|head| self.ring.at(head.head.index));

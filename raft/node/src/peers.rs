@@ -110,6 +110,7 @@ impl Peers {
         if let Some(timeout) = timeout {
             request.set_timeout(timeout);
         }
+
         let from = self.speaks_as();
         let local = &self.local;
         let values = [
@@ -143,6 +144,7 @@ impl Peers {
             tracing::warn!(peer = %by, %refusal, before,
                 "a peer rejected a Raft message of this node; retrying, repeats are logged once a minute");
         }
+
         match refusal {
             PeerRefusal::ForgedMembership { index, why } => {
                 let why = format!("{why} (rejected by node {by})");

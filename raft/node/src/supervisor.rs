@@ -272,6 +272,7 @@ impl NodeHandle {
                 let _ = directives_due.try_send(*peer);
             }
         });
+
         let heads =
             HeadsService { local: local.clone(), gate: gate.clone(), head_tracker: self.0.head_tracker.clone() };
         let lease = LeaseService { local: local.clone(), gate: gate.clone(), lease_voter: self.0.lease_voter.clone() };
@@ -290,6 +291,7 @@ impl NodeHandle {
             reads: self.0.reads.clone(),
         };
         let archive = ArchiveService { gate: gate.clone(), archive: self.0.archive.clone() };
+
         async move {
             let receiving = raft.receiving.clone();
             let server = Server::builder()
@@ -306,6 +308,7 @@ impl NodeHandle {
                 .add_service(ForwardServer::new(forward).max_decoding_message_size(MAX_MESSAGE))
                 .add_service(ArchiveServer::new(archive).max_decoding_message_size(MAX_MESSAGE))
                 .serve_with_incoming(incoming);
+
             tokio::select! {
                 served = server => if let Err(error) = served {
                     tracing::error!(%error,
@@ -340,9 +343,11 @@ fn local(
     let alarms = directory(store.dir());
     let alarms =
         Alarms::open(&alarms).map_err(|source| StartError::Alarms { dir: alarms.display().to_string(), source })?;
+
     if store.archive().next().is_none() {
         store.archive().start_at(0).map_err(raft_error)?;
     }
+
     let counters = Arc::new(Counters::default());
     Ok(Arc::new(Local {
         id: config.id,

@@ -162,11 +162,13 @@ fn singles(inventory: &mut Inventory, one_group: bool, case: &str) -> Vec<Row> {
 fn loss(inventory: &Inventory, case: &str) -> Vec<Row> {
     let mut inventory = inventory.clone();
     let site: SiteName = name("site-1");
+
     let begun = CpuTime::now();
     inventory.put_presence(&Presence { site: site.clone(), number: 1, lost: true });
     let clusters = (0..CLUSTERS).filter(|number| number % SITES == 1).map(|number| name(&format!("cluster-{number}")));
     let findings = std::iter::once(VoterFinding::Unreachable { site, presence: 1 })
         .chain(clusters.map(|cluster| VoterFinding::LeaseEnded { cluster, generation: 1 }));
+
     let (mut concerned, mut longest) = (0, Duration::ZERO);
     for finding in findings {
         if let VoterFinding::LeaseEnded { cluster, generation } = &finding {
@@ -184,6 +186,7 @@ fn loss(inventory: &Inventory, case: &str) -> Vec<Row> {
             longest = longest.max(started.elapsed());
         }
     }
+
     let case = format!("{case}; {concerned} workloads concerned");
     vec![
         row("one site lost, all moved", &case, "ms", millis(begun.elapsed()), None),

@@ -78,6 +78,7 @@ fn loss<'a>(workspace: &mut Workspace<'a>, site: &'a SiteName, hits: &[Hit<'a>],
         u32::try_from(hits.iter().filter(has).count()).unwrap_or(u32::MAX)
     };
     let lacked: Vec<Vec<Lack>> = hits.iter().map(|hit| workspace.lacks(hit.demand, &hit.placement.copies)).collect();
+
     workspace.lose(site);
     let left = hits.iter().map(|hit| {
         let mut left = hit.placement.clone();
@@ -86,6 +87,7 @@ fn loss<'a>(workspace: &mut Workspace<'a>, site: &'a SiteName, hits: &[Hit<'a>],
         left
     });
     let left: Vec<Placement> = left.collect();
+
     let (mut would_not_fit, mut without_standby) = (vec![], vec![]);
     for ((hit, left), lacked) in hits.iter().zip(left).zip(lacked) {
         let (workload, now) = (hit.demand.name.clone(), workspace.now);
@@ -100,6 +102,7 @@ fn loss<'a>(workspace: &mut Workspace<'a>, site: &'a SiteName, hits: &[Hit<'a>],
             without_standby.push(hit.demand.name.clone());
         }
     }
+
     workspace.undo();
     SiteLoss {
         site: site.clone(),

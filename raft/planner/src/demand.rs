@@ -121,6 +121,7 @@ fn shape(wanted: &Requirements, manifests: &[Document]) -> Shape {
         .cloned()
         .chain(brought.kinds.into_iter().filter(|k| !brought.defined.contains(&(k.group.clone(), k.kind.clone()))))
         .collect();
+
     Shape {
         zone: wanted.zone,
         schutzbedarf: wanted.schutzbedarf,
@@ -160,6 +161,7 @@ impl Brought {
     fn of(manifests: &[Document]) -> Self {
         let mut brought = Self::default();
         let mut scoped = BTreeSet::new();
+
         for manifest in manifests {
             let object = manifest.to_value();
             let text = |pointer: &str| object.pointer(pointer).and_then(|value| value.as_str());
@@ -180,6 +182,7 @@ impl Brought {
                 kind: kind.to_owned(),
             });
         }
+
         let is_scoped = |kind: &&ApiKind| scoped.contains(&(kind.group.clone(), kind.kind.clone()));
         brought.scoped = brought.kinds.iter().filter(is_scoped).cloned().collect();
         brought

@@ -45,14 +45,17 @@ pub fn plan_batch(inventory: &Inventory, requests: &[Request]) -> Vec<Plan> {
     let demands: Vec<Option<&Demand>> = requests.iter().map(demand).collect();
     let now = requests.first().map_or(0, |request| request.now);
     let mut workspace = Workspace::new(inventory, now, demands.iter().copied().flatten());
+
     let mut plans: Vec<Plan> = Vec::with_capacity(requests.len());
     // For each workload, by the address of its demand, the last plan that changed it.
     let mut changed: BTreeMap<*const Demand, usize> = BTreeMap::new();
+
     for (request, demand) in requests.iter().zip(demands) {
         let Some(demand) = demand else {
             plans.push(unknown(request));
             continue;
         };
+
         let planned = changed.get(&std::ptr::from_ref(demand)).map(|number| &plans[*number].placement);
         let before = planned.or_else(|| inventory.placement(&demand.name));
         let plan = plan_one(&workspace, request, demand, before, Authority::AsDemanded);
@@ -103,6 +106,7 @@ pub(crate) fn plan_one<'a>(
         Mode::Exclusive { fence } => exclusive::place(&mut draft, fence),
         Mode::Parallel { copies } => parallel::place(&mut draft, usize::from(copies)),
     };
+
     match done {
         Ok(()) => {
             standby::place(&mut draft);
@@ -167,6 +171,7 @@ pub fn lost(inventory: &Inventory, finding: &VoterFinding) -> Vec<WorkloadName> 
             inventory.unsettled().filter_map(|name| inventory.demands.get(name).cloned()).collect()
         }
     };
+
     urgent_first(found)
 }
 

@@ -58,6 +58,7 @@ impl<'a> ClusterView<'a> {
             let (has, others) = (plain(&seen.allocatable), plain(&seen.foreign));
             core::array::from_fn(|i| has[i].saturating_sub(others[i]))
         });
+
         let mut view = Self {
             cluster,
             site: site.entry,

@@ -18,11 +18,13 @@ pub fn why(inventory: &Inventory, workload: &WorkloadName, now: Millis) -> Optio
     let workspace = Workspace::of_all(inventory, now);
     let placement = inventory.placement(workload);
     let subject = workspace.subject(demand);
+
     let lacks = workspace.lacks(demand, placement.map_or(&[], |placement| &placement.copies));
     let sought = match lacks.first() {
         Some(Lack::Standby) => CopyRole::Standby,
         _ => CopyRole::Active,
     };
+
     let clusters = inventory.clusters.keys().filter_map(|cluster| {
         let seek = search_for(&workspace, &subject, placement, sought, cluster);
         tried(&workspace, &seek, cluster)
@@ -51,6 +53,7 @@ fn search_for<'s>(
         CopyRole::Standby => copy.role == CopyRole::Active,
         _ => copy.role == CopyRole::Active && copy.cluster != *cluster && !demand.is_exclusive(),
     });
+
     Seek {
         subject,
         role,

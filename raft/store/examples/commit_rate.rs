@@ -19,6 +19,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         let dir = tempfile::tempdir_in(&parent)?;
         let header = Header { node: 1, federation: [0; 32] };
         let store = Store::create(dir.path(), header, StoreOptions::default())?;
+
         let mut next = 0;
         let mut times = Vec::new();
         let start = Instant::now();
@@ -34,6 +35,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
             times.push(began.elapsed());
             next += batch;
         }
+
         let seconds = start.elapsed().as_secs_f64();
         times.sort_unstable();
         let commits = store.log().stats().commits as f64 / seconds;

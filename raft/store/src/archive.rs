@@ -133,6 +133,7 @@ impl Archive {
         if record.len() > Self::MAX_RECORD_BYTES {
             return Err(ArchiveError::TooLarge { index, bytes: record.len(), limit: Self::MAX_RECORD_BYTES });
         }
+
         let mut inner = self.inner();
         let next = inner.next.ok_or(ArchiveError::NotStarted)?;
         if index < next {
@@ -141,6 +142,7 @@ impl Archive {
         if index > next {
             return Err(ArchiveError::OutOfOrder { expected: next, found: index });
         }
+
         self.finish_if_complete(&mut inner)?;
         let current = match inner.current.take() {
             Some(current) => inner.current.insert(current),

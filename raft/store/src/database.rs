@@ -40,10 +40,12 @@ impl Database {
             }
             opened => opened.map_err(OpenError::io("opening", path))?,
         };
+
         // redb would turn an empty file into a new database.
         if file.length().map_err(OpenError::io("reading", path))? == 0 {
             return Err(unusable(path.to_owned(), "the file is empty".to_owned()));
         }
+
         let opened = builder().set_check_integrity_on_open(true).create_with_backend(Backend(file));
         let redb = opened.map_err(|error| unusable(path.to_owned(), error.to_string()))?;
         Ok(Self { redb: RwLock::new(Some(redb)), fatal })
@@ -60,12 +62,14 @@ impl Database {
         let part = path.with_extension("redb.part");
         remove_if_there(&part).map_err(OpenError::io("removing", &part))?;
         let file = StoredFile::create(&part, fault.0).map_err(OpenError::io("creating", &part))?;
+
         let filled = || -> Result<redb::Database, redb::Error> {
             let redb = builder().create_with_backend(Backend(file))?;
             commit(&redb, |transaction| fill(transaction).map(|()| true))?;
             Ok(redb)
         };
         let redb = filled().map_err(|error| unusable(part.clone(), error.to_string()))?;
+
         fs::rename(&part, path).map_err(OpenError::io("renaming to", path))?;
         let dir = path.parent().unwrap_or(path);
         sync_dir(dir, fault.1).map_err(OpenError::io("syncing", dir))?;

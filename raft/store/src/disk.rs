@@ -54,10 +54,12 @@ impl DiskWatch {
             }
             0
         });
+
         let mark = if was_low { self.low_water.saturating_add(self.low_water / 8) } else { self.low_water };
         let low = free < mark;
         self.free.store(free, Ordering::Relaxed);
         self.low.store(low, Ordering::Relaxed);
+
         if low != was_low {
             let dir = self.dir.display();
             if low {

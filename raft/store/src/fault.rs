@@ -205,6 +205,7 @@ impl FaultFile {
         if state.is_off() {
             return Err(power_is_off());
         }
+
         let fails = state.fail_sync == Some(state.syncs);
         let hidden = state.hide_sync_errors;
         let platter = state.platters.entry(self.inode).or_default();
@@ -212,6 +213,7 @@ impl FaultFile {
         if fails {
             return if hidden { Ok(()) } else { Err(io::Error::other("injected: fsync failed")) };
         }
+
         for change in &waiting {
             apply(&mut platter.durable, change);
         }

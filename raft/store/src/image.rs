@@ -86,6 +86,7 @@ impl Image {
                         return Ok(false);
                     }
                 }
+
                 match row {
                     Some(row) => drop(rows.insert(&key[..], (version, &row[..]))?),
                     None => drop(rows.remove(&key[..])?),
@@ -93,6 +94,7 @@ impl Image {
             }
             Ok(true)
         })?;
+
         if written { Ok(()) } else { Err(ImageError::NoRoom { free: self.0.disk.free_bytes() }) }
     }
 

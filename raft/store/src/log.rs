@@ -70,6 +70,7 @@ impl LogStore {
         let (scanned, sidecar) = recopy::open_checked(dir, header, options)?;
         let ScannedLog { index, last, values, commit, end, stale: _ } = scanned;
         fatal.mark_in(sidecar.clone());
+
         let first = index.first().or(values.purged.map(|id| id.index + 1)).unwrap_or(0);
         let start = last.map_or(first, |id| id.index + 1);
         let appender = Appender::new(dir.to_path_buf(), options, end, commit, values.clone());
@@ -85,6 +86,7 @@ impl LogStore {
             next_sequence: 1,
             closing: false,
         };
+
         let shared = Arc::new(Shared {
             view: Mutex::new(view),
             work: Condvar::new(),
@@ -95,6 +97,7 @@ impl LogStore {
             commits: AtomicU64::new(0),
             records: AtomicU64::new(0),
         });
+
         let writer =
             Writer::start(shared.clone(), appender).map_err(OpenError::io("starting the log writer for", dir))?;
         Ok((Self(shared), writer))
@@ -112,6 +115,7 @@ impl LogStore {
     pub fn append(&self, records: Vec<LogRecord>, done: AppendDone) -> Result<(), StoreFailure> {
         self.0.fatal.check()?;
         let records: Vec<LogRecord> = records.into_iter().map(LogRecord::detached).collect();
+
         let mut view = self.0.usable()?;
         let mut expected = view.next_index();
         for record in &records {
@@ -125,6 +129,7 @@ impl LogStore {
             }
             expected = Some(wanted + 1);
         }
+
         if let (None, Some(record)) = (view.last, records.first()) {
             view.first = record.id.index;
             view.tail.reset(record.id.index);
@@ -181,12 +186,14 @@ impl LogStore {
                 _ => None,
             }
         };
+
         // The id of the new last record may have to be read from disk. Only one task writes to the log, so nothing is
         // truncated in the meantime.
         let last = match before {
             Some(index) => self.read(index..index + 1, 0)?.first().map(|record| record.id),
             None => None,
         };
+
         let mut view = self.0.usable()?;
         let from = last.map_or(view.first, |id| id.index + 1);
         view.tail.truncate(from);
@@ -237,6 +244,7 @@ impl LogStore {
             if range.is_empty() {
                 return Ok(Vec::new());
             }
+
             let split = view.tail.start().clamp(range.start, range.end);
             let cached = view.tail.read(split..range.end, max_bytes);
             if split == range.start {
@@ -247,6 +255,7 @@ impl LogStore {
             let selection = self.0.index().select(range.start..split, max_bytes);
             (range.start..split, selection, cached)
         };
+
         let mut records = selection.read().map_err(|error| match error {
             RangeError::Damaged(index) => self.0.stop(StoreFailure::Damaged { index }),
             RangeError::Io(why) => self.0.stop(StoreFailure::Failed { what: "reading the log".to_owned(), why }),
@@ -254,6 +263,7 @@ impl LogStore {
         if records.is_empty() {
             return Err(self.0.stop(StoreFailure::Damaged { index: from_disk.start }));
         }
+
         let mut used: usize = records.iter().map(|record| record.payload.len()).sum();
         if records.last().map(|record| record.id.index + 1) == Some(from_disk.end) {
             for record in cached {

@@ -132,6 +132,7 @@ impl Store {
         if Marker::read(dir)?.is_some() {
             return Err(OpenError::Exists(dir.to_path_buf()));
         }
+
         let log_options = log_options(&options);
         if log::exists(dir)? {
             // A log without a marker is left over from an interrupted creation of this node, or belongs to another one.
@@ -141,6 +142,7 @@ impl Store {
         } else {
             log::create(dir, &header, &log_options)?;
         }
+
         Image::begin(dir, fault.as_ref())?;
         // Must come last: once the marker exists, a missing log is a lost log.
         mark(dir, Marker { format: FORMAT, header }, fault.as_ref())?;
@@ -207,14 +209,17 @@ impl Store {
         let StoreOptions { on_fatal, low_water, free_space, archive, fault, .. } = options;
         let fatal = Fatal::new(on_fatal);
         let disk = Arc::new(DiskWatch::new(dir, low_water, free_space));
+
         let (log, writer) = LogStore::open(dir, &header, &log_options, fatal.clone(), disk.clone())?;
         let archive_dir = dir.join("archive");
         let archive = Arc::new(Archive::open(&archive_dir, archive, fatal.clone(), fault.clone())?);
+
         let starts = archive_dir.join(STARTS);
         // Sync even if it exists: an earlier process may have been killed before the directory's name was durable. Audit
         // records are removed once their state is in this directory.
         let made = make_dir(&starts, fault.as_ref()).and_then(|()| sync_dir(&starts, fault.as_ref()));
         made.map_err(OpenError::io("creating", starts))?;
+
         let mut format = marker.format;
         let tables = if format >= TABLES {
             Tables::open(dir, fatal.clone(), fault.as_ref())?
@@ -226,12 +231,14 @@ impl Store {
             made
         };
         tables::remove_old_files(dir, fault.as_ref()).map_err(OpenError::io("removing old files from", dir))?;
+
         // A lost image can be rebuilt as long as the log has its first entry.
         let is_whole = log.purged().is_ok_and(|purged| purged.is_none());
         if format < FORMAT || is_whole && !Image::exists(dir)? {
             Image::begin(dir, fault.as_ref())?;
         }
         let image = Image::open(dir, fatal.clone(), fault.as_ref(), disk.clone())?;
+
         let closer = Closer { archive: archive.clone(), tables: tables.clone(), image: image.clone(), fatal };
         let (dir, format) = (dir.to_path_buf(), format.into());
         let store = Self { writer, closer, log, archive, tables, image, format, fault, disk, header, dir, lock };

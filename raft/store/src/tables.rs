@@ -134,6 +134,7 @@ impl Tables {
             let what = format!("writing table {}", table.name);
             StoreFailure::Failed { what, why: error.to_string() }
         })?;
+
         let written = self.0.write(format_args!("writing table {}", table.name), |transaction| {
             let mut stored = transaction.open_table(definition(table.name))?;
             for (key, json) in &rows {

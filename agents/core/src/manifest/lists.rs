@@ -90,6 +90,7 @@ pub(super) fn judge(value: &Value, path: &str, faults: &mut Faults<'_>) {
                     }
                     seen.push(keys);
                 }
+
                 judge(value, &path, faults);
             }
         }

@@ -26,9 +26,11 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, guarded: bool, faults: &mut Fa
         faults.add(path.join("."), Problem::NoTemplate);
         return;
     };
+
     let at = |field: &str| path.iter().copied().chain(["spec", field]).collect::<Vec<_>>().join(".");
     let spec = &template["spec"];
     annotations(template, &path.join("."), faults);
+
     for field in ["hostNetwork", "hostPID", "hostIPC"] {
         if is_true(&spec[field]) {
             faults.add(at(field), Problem::SharesNode);
@@ -42,6 +44,7 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, guarded: bool, faults: &mut Fa
     if spec["serviceAccountName"] == names::SERVICE_ACCOUNT {
         faults.add(at("serviceAccountName"), Problem::AgentAccount);
     }
+
     volumes(spec, &at("volumes"), faults);
     security(&spec["securityContext"], &at("securityContext"), faults);
     for list in ["initContainers", "containers", "ephemeralContainers"] {
@@ -49,6 +52,7 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, guarded: bool, faults: &mut Fa
             judge_container(container, &format!("{}[{number}]", at(list)), faults);
         }
     }
+
     if guarded {
         judge_guarded(spec, &at, faults);
     }
@@ -94,6 +98,7 @@ fn judge_container(container: &Value, at: &str, faults: &mut Faults<'_>) {
             faults.add(format!("{at}.securityContext.{field}"), not_allowed(&context[field].to_string(), "false"));
         }
     }
+
     for capability in context["capabilities"]["add"].as_array().into_iter().flatten() {
         if capability != "NET_BIND_SERVICE" {
             let problem = not_allowed(&capability.to_string(), "NET_BIND_SERVICE");
@@ -104,6 +109,7 @@ fn judge_container(container: &Value, at: &str, faults: &mut Faults<'_>) {
     if !mount.is_null() && mount != "Default" {
         faults.add(format!("{at}.securityContext.procMount"), not_allowed(&mount.to_string(), "Default"));
     }
+
     for port in container["ports"].as_array().into_iter().flatten() {
         if port["hostPort"].as_u64().is_some_and(|port| port > 0) {
             faults.add(format!("{at}.ports"), not_allowed("hostPort", "Service"));
@@ -125,6 +131,7 @@ fn judge_guarded(spec: &Value, at: &dyn Fn(&str) -> String, faults: &mut Faults<
             faults.add(at("volumes"), Problem::Guards);
         }
     }
+
     for list in ["initContainers", "containers"] {
         for (number, container) in spec[list].as_array().into_iter().flatten().enumerate() {
             let place = format!("{}[{number}]", at(list));

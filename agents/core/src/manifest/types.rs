@@ -64,6 +64,7 @@ fn decode<T: DeserializeOwned>(body: &Value) -> Option<(Path, String)> {
 /// Checks an object. Returns true if all fields have the right type. If `hidden`, errors contain no values.
 pub(super) fn judge(kind: &ApiKind, body: &Value, hidden: bool, faults: &mut Faults<'_>) -> bool {
     let (decode, mut body, mut fits) = (decoder(kind), without_nulls(body.clone()), true);
+
     while let Some((path, wanted)) = decode(&body) {
         let place = at(&mut body, &path);
         let text = place.filter(|value| wanted == "a string" && (value.is_number() || value.is_boolean()));
@@ -72,6 +73,7 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, hidden: bool, faults: &mut Fau
             faults.add(path.to_string(), Problem::Type { wanted: if hidden { "base64".to_owned() } else { wanted } });
             return false;
         };
+
         // Correct the value in the copy, so that decoding also finds the next error.
         let found = std::mem::take(text).to_string();
         *text = Value::String(found.clone());
@@ -83,6 +85,7 @@ pub(super) fn judge(kind: &ApiKind, body: &Value, hidden: bool, faults: &mut Fau
             }
         }
     }
+
     fits
 }
 

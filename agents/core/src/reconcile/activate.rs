@@ -86,6 +86,7 @@ impl Work<'_> {
         {
             return self.look(copy, observed, context);
         }
+
         let mut progress = Progress::default();
         let rendered = render(copy, context);
         if rendered.is_err() {
@@ -97,6 +98,7 @@ impl Work<'_> {
             Ok(desired) => {
                 let own = OwnObjects::of(self.workload.as_str(), observed);
                 let desired: Vec<DesiredObject> = desired.into_iter().map(|one| own.keep(one)).collect();
+
                 // The workload is created by one command, and a later one adds its manifests. In between, the workload must not
                 // count as ready.
                 if copy.manifests.is_empty() && copy.sealed_manifests.is_empty() {
@@ -114,6 +116,7 @@ impl Work<'_> {
                     progress.wait(format!("waiting until the standby's {left} is removed"));
                     return self.report(copy.epoch, progress.phase(observed));
                 }
+
                 match context.database.and_then(Database::verdict) {
                     Some(Verdict::Pending) => progress.wait(COMPARING.to_owned()),
                     Some(Verdict::Keep(reason)) => progress.fail(reason),
@@ -124,6 +127,7 @@ impl Work<'_> {
                 if let Some(reason) = awaited.clone().filter(|_| is_closed) {
                     progress.wait(reason);
                 }
+
                 let admitted = if copy.role == DesiredRole::Standby {
                     self.admitted_at_standby(&desired, observed, &mut progress)
                 } else if awaited.is_some() && is_closed {
@@ -139,6 +143,7 @@ impl Work<'_> {
                 } else {
                     Admitted::None
                 };
+
                 let open = self.ensure_namespace(copy, facts, observed, context, admitted, &mut progress);
                 let open = if awaited.is_some() { open.min(Admitted::Replicas) } else { open };
                 if facts.is_some() || !copy.is_exclusive() {
@@ -149,6 +154,7 @@ impl Work<'_> {
                     self.add_fallback(copy, observed, context);
                     self.make_way_for_primary(copy, observed, context);
                 }
+
                 if copy.role == DesiredRole::Active {
                     self.restart_waiting_pods(copy, observed);
                 } else if let Some(why) =
@@ -158,6 +164,7 @@ impl Work<'_> {
                 }
             }
         }
+
         self.report(copy.epoch, progress.phase(observed));
     }
 
@@ -224,6 +231,7 @@ impl Work<'_> {
                 && !desired.iter().any(|one| one.object.key.identity() == key.identity())
                 && own.get(key).is_some_and(|there| Role::of(&there.live) == Some(Role::Both))
         });
+
         if !desired.iter().any(|one| !pods::is_inert(&one.object.key.kind)) {
             Admitted::None
         } else if let Some(key) = left.first() {
@@ -273,6 +281,7 @@ impl Work<'_> {
         let may_open = !copy.is_exclusive() || (live.is_some() && quota.is_some());
         let opens = admitted == Admitted::All && may_open;
         let standby = admitted == Admitted::Replicas && may_open;
+
         let wanted = Facts {
             fenced: !opens,
             standby,
@@ -283,6 +292,7 @@ impl Work<'_> {
             mirror: context.mirror.map(Mirror::to_keep).unwrap_or_default(),
             ..Facts::of(copy)
         };
+
         let guarded = |object: Object, live: Option<&ObservedObject>| match live {
             Some(there) if copy.is_exclusive() => object.expecting(&there.live),
             _ => object,
@@ -293,6 +303,7 @@ impl Work<'_> {
                 objects.push(Arc::new(guarded(object, live)));
             }
         };
+
         check(base::namespace_of(&wanted, copy), live);
         check(base::quota(self.workload.as_str(), (opens || standby).then_some(&copy.amounts)), quota);
         for object in base::rest(copy, context.settings) {
@@ -303,6 +314,7 @@ impl Work<'_> {
             let why = if live.is_none() { Why::Missing } else { Why::Changed };
             self.push(Act::EnsureNamespace { objects }, why);
         }
+
         let is_open = |facts: &Facts| match admitted {
             Admitted::All => opens && !facts.fenced && facts.epoch >= copy.epoch,
             Admitted::Replicas => standby && facts.standby,
@@ -326,6 +338,7 @@ impl Work<'_> {
         let workload = self.workload.clone();
         let own = OwnObjects::of(workload.as_str(), observed);
         let lacking = lacking(copy, &own, progress);
+
         for one in desired {
             let key = &one.object.key;
             if let Some(why) = observed.unread(&key.kind) {
@@ -344,6 +357,7 @@ impl Work<'_> {
                 progress.wait(format!("{key}: waiting for the definition (CRD) of its kind"));
                 continue;
             }
+
             // Controllers back off when their pods are rejected. So objects that create pods are created only once pods may
             // start. Existing ones are updated before.
             let needed = if Role::label(&one.object.body).is_some() { Admitted::Replicas } else { Admitted::All };
@@ -359,8 +373,10 @@ impl Work<'_> {
                 progress.wait(format!("{key}: {why}"));
                 continue;
             }
+
             self.apply_one(&one.object, own.get(key), progress);
         }
+
         // The Secrets stay as they are if their new values cannot be opened now.
         let sealed = |key: &ObjectKey| {
             copy.secrets.iter().any(|secret| secret.key(workload.as_str()).identity() == key.identity())
@@ -372,6 +388,7 @@ impl Work<'_> {
         let leaves = |key: &ObjectKey| {
             !keeps(key) && (runs || !own.may_hold_data(key) || own.get(key).is_some_and(is_standby_only))
         };
+
         let objects = own.in_order_of_removal(|key| leaves(key) && !own.get(key).is_some_and(is_protected));
         if !objects.is_empty() {
             self.push(Act::Prune { objects }, Why::LeftManifest);
@@ -381,6 +398,7 @@ impl Work<'_> {
     fn apply_one(&mut self, object: &Arc<Object>, there: Option<&ObservedObject>, progress: &mut Progress) {
         let key = &object.key;
         let why = differs(object, there);
+
         match (&why, there) {
             (Some(Why::Changed), Some(there))
                 if pods::is_immutable(&key.kind) || is_of_another_type(object, &there.live) =>
@@ -397,6 +415,7 @@ impl Work<'_> {
             (_, Some(there)) => progress.note(&key.to_string(), readiness::of(&key.kind, &there.live)),
             (_, None) => {}
         }
+
         if let Some(why) = why {
             self.push(Act::Apply { object: object.clone() }, why);
         }
@@ -462,6 +481,7 @@ pub(crate) fn conflict(
     let ours = observed.objects.iter().map(|(key, object)| (key, &object.live)).find(same).map(|(_, live)| live);
     let foreign = observed.foreign.iter().find(same).map(|(_, live)| live);
     let live = ours.or(foreign)?;
+
     if let Some(other) = live["metadata"]["labels"][names::WORKLOAD].as_str()
         && other != workload.as_str()
     {
@@ -470,6 +490,7 @@ pub(crate) fn conflict(
     if one.take_over {
         return None;
     }
+
     if let Some(manager) = own_objects::manager(live) {
         return Some(format!(
             "it is managed by {manager}; to take it over, set the annotation {}: \"true\"",
@@ -482,5 +503,6 @@ pub(crate) fn conflict(
             "it exists and belongs to the cluster; to take it over, set the annotation {annotation}: \"true\""
         ));
     }
+
     None
 }

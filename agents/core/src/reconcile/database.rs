@@ -65,6 +65,7 @@ impl Work<'_> {
             Task::Ask(report) => (Some(Act::ReportDatabase { report }), replacing()),
             Task::Delete => (Some(Act::Prune { objects: vec![postgres::key(copy, database.data())] }), replacing()),
         };
+
         match act {
             Some(act) => self.push(act, Why::CannotFollow),
             None => self.fence(facts, Some((copy, context)), observed, &Why::CannotFollow),
@@ -84,11 +85,13 @@ impl Work<'_> {
         if database.is_handed_over() {
             return true;
         }
+
         if let Some(token) = database.demotion_token() {
             let report = DatabaseReport::Demoted { epoch: copy.epoch, token: token.to_owned() };
             self.push(Act::ReportDatabase { report }, Why::Stopping);
             return false;
         }
+
         let (own, key) = (OwnObjects::of(self.workload.as_str(), observed), postgres::key(copy, database.data()));
         let reason = match render(copy, context) {
             Ok(objects) => {
@@ -106,6 +109,7 @@ impl Work<'_> {
                 format!("cannot stop the primary: {unfit}").chars().take(500).collect()
             }
         };
+
         self.report(copy.epoch, CopyPhase::Starting { reason });
         false
     }

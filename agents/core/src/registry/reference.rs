@@ -22,6 +22,7 @@ impl Reference {
             Some((name, tag)) if !tag.contains('/') => (name, Some(tag)),
             _ => (name, None),
         };
+
         // Repositories have no capital letters, so a part with capital letters is a host name.
         let is_host = |part: &str| {
             part.contains(['.', ':']) || part == "localhost" || part.contains(|c: char| c.is_ascii_uppercase())
@@ -31,6 +32,7 @@ impl Reference {
         // The official images of Docker Hub are in `library/`, which their names omit, even after `docker.io/`.
         let is_official = registry == HUB && !repository.contains('/');
         let repository = if is_official { format!("library/{repository}") } else { repository.to_owned() };
+
         let is_part = |part: &str| {
             part.starts_with(|first: char| first.is_ascii_lowercase() || first.is_ascii_digit())
                 && part.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-".contains(c))
@@ -42,6 +44,7 @@ impl Reference {
         let fits = repository.split('/').all(is_part)
             && tag.is_none_or(|tag| is_version(tag, "._-"))
             && digest.is_none_or(|digest| is_version(digest, "._-:"));
+
         let (registry, owned) = (registry.to_owned(), |text: Option<&str>| text.map(str::to_owned));
         fits.then(|| Self { registry, repository, tag: owned(tag), digest: owned(digest) })
     }

@@ -107,12 +107,14 @@ impl Registries {
         let there = Reference { registry: to.host.clone(), repository: to.repository(&of), tag: None, digest: None };
         let reference = |digest: &str| format!("{}:{}@{digest}", there.name(), tag(&of, digest));
         let mut target = Repository::writable(self, there.clone(), to.login().await?);
+
         // The tag contains the digest, and is stored last.
         if let Some(digest) = &of.digest
             && target.has(&format!("manifests/{}", tag(&of, digest))).await?
         {
             return Ok(reference(digest));
         }
+
         let (from, image) = self.open(&of, logins).await?;
         let tag = tag(&of, &image.digest);
         if of.digest.is_some() || !target.has(&format!("manifests/{tag}")).await? {
@@ -156,6 +158,7 @@ impl Copying<'_> {
                 }
                 found.push(child);
             }
+
             let layers = manifest["layers"].as_array().into_iter().flatten();
             for blob in layers.chain(Some(&manifest["config"]).filter(|config| config.is_object())) {
                 // A blob with addresses may not be copied to other registries.
@@ -166,6 +169,7 @@ impl Copying<'_> {
                 }
             }
         }
+
         for manifest in found[1..].iter().rev() {
             self.put(manifest, &manifest.digest).await?;
         }
@@ -206,16 +210,19 @@ impl Copying<'_> {
         if self.to.has(&format!("blobs/{digest}")).await? {
             return Ok(());
         }
+
         let begun = self.to.ask(Method::POST, "blobs/uploads/", None).await?;
         if begun.status != StatusCode::ACCEPTED {
             return Err(self.to.refused(&begun));
         }
+
         let place = begun.headers.get(LOCATION).and_then(|place| place.to_str().ok());
         let place = place.ok_or_else(|| self.to.unusable("it sent no Location for an upload"))?;
         let place = location::resolve(&self.to.address("blobs/uploads/")?, place);
         let separator = if place.contains('?') { '&' } else { '?' };
         let place = format!("{place}{separator}digest={digest}");
         let place: Uri = place.parse().map_err(|_| RegistryError::Address(place.clone()))?;
+
         let limit = BLOB_TIMEOUT + Duration::from_secs(size >> 20);
         let copied = tokio::time::timeout(limit, async {
             let blob = self.from.begin(digest).await?;

@@ -37,6 +37,7 @@ pub fn resolve(asked: &Uri, location: &str) -> String {
     if location.starts_with("//") {
         return format!("https:{location}");
     }
+
     let authority = asked.authority().map_or("", |authority| authority.as_str());
     let (path, query) = location.find('?').map_or((location, ""), |at| location.split_at(at));
     let path = match path {
@@ -47,6 +48,7 @@ pub fn resolve(asked: &Uri, location: &str) -> String {
             without_dots(&format!("{folder}/{path}"))
         }
     };
+
     format!("https://{authority}{path}{query}")
 }
 

@@ -79,18 +79,21 @@ impl Questions {
         let failed = |reason: String| QueryError::Failed { cluster: cluster.clone(), reason };
         let bytes = serde_json::to_vec(question).map_err(|error| failed(error.to_string()))?;
         let (sender, receiver) = oneshot::channel();
+
         let (number, call) = {
             let mut inner = self.inner();
             let call = inner.calls.get(cluster).ok_or_else(|| QueryError::NotHere(cluster.clone()))?;
             if !call.understands(question) {
                 return Err(QueryError::Older(cluster.clone()));
             }
+
             let call = call.questions.clone();
             inner.count += 1;
             let number = inner.count;
             inner.waiting.insert(number, (cluster.clone(), sender));
             (number, call)
         };
+
         let _waiting = WaitingQuestion { questions: self, number };
         let silent = || QueryError::Silent(cluster.clone());
         let whole = async {
@@ -116,6 +119,7 @@ impl Questions {
             inner.calls.insert(cluster.clone(), Call { number: own, questions: sender, knows });
             own
         };
+
         let questions = self.clone();
         tokio::spawn(async move {
             while let Ok(Some(reply)) = replies.message().await {
@@ -126,6 +130,7 @@ impl Questions {
                 inner.calls.remove(&cluster);
             }
         });
+
         ReceiverStream::new(receiver)
     }
 

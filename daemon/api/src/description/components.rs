@@ -23,6 +23,7 @@ pub fn tags() -> Value {
 pub fn headers() -> Value {
     let index = json!({"type": "integer", "format": "int64", "minimum": 0});
     let words = [Consistency::Linearizable, Consistency::Stale].map(Consistency::as_str);
+
     json!({
         "Verbund-Index": {
             "description": "Index of the state that the answer shows, or of the entry that it describes.",
@@ -64,6 +65,7 @@ pub fn parameters() -> Value {
          workload, without spaces and in this order. The proof is valid for 5 minutes, its login for 12 hours.",
     );
     asked["required"] = json!(true);
+
     json!({
         "Kind": {
             "name": "kind", "in": "path", "required": true, "description": "The plural name of a kind.",

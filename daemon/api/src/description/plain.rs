@@ -44,6 +44,7 @@ impl Plain {
         fields.remove("default");
         text(fields);
         number(fields);
+
         if let Some(Value::Array(choices)) = fields.remove("oneOf") {
             self.choice(name, fields, choices);
         }
@@ -58,6 +59,7 @@ impl Plain {
             // Some generators read only `items`, and need an object there.
             fields.insert("items".to_owned(), json!({}));
         }
+
         for (key, value) in fields.iter_mut() {
             match (key.as_str(), value) {
                 ("properties", Value::Object(properties)) => {
@@ -107,11 +109,13 @@ impl Plain {
                 }
             }
         }
+
         if !told.is_empty() {
             let whole = fields.get("description").and_then(Value::as_str).into_iter().map(str::to_owned).chain(told);
             fields.insert("description".to_owned(), json!(whole.collect::<Vec<_>>().join(" ")));
             text(fields);
         }
+
         let object = json!({
             "type": "object", "properties": properties, "minProperties": 1, "maxProperties": 1, "additionalProperties": false,
         });

@@ -124,10 +124,12 @@ fn exclusion(
         }
     };
     let order: Order = order.ok_or(refusal)?;
+
     let recorded = state.directives().map(|one| (one.value.number, one.value.hash));
     let federation = &state.federation().value;
     let (number, predecessor) = recorded.chain(after).max().unwrap_or((0, federation.id.0));
     let impact = state.impact(&order, now);
+
     let directive = Directive {
         v: SCHEMA,
         federation: federation.id,
@@ -139,6 +141,7 @@ fn exclusion(
         order,
         accept_quorum_loss,
     };
+
     // The reason may break the rules for directives.
     let checked = Directive::from_payload(&directive.to_payload());
     checked.map_err(|error| Refusal::Invalid { field: "reason".to_owned(), reason: error.to_phrase() })?;

@@ -107,6 +107,7 @@ pub async fn logs<F: Federation>(
             return Err(bad_query(parameter, || t!("problem-query-name")));
         }
     }
+
     let LogsQuery { cluster, pod, container, since, previous, .. } = wanted;
     let question = Question::Logs(LogQuery { workload, pod, container, tail, since, previous });
     let found = |found| match found {
@@ -264,6 +265,7 @@ pub async fn dry_run<F: Federation>(
         let (found, wanted) = (workload.name.as_str(), name.as_str());
         return Err(malformed_because(|| t!("problem-malformed-workload", found = found, wanted = wanted)));
     }
+
     let question = Question::DryRun(Box::new(ServerDryRun { cluster: cluster.clone(), workload }));
     let found = |found| match found {
         AgentAnswer::DryRun(objects) => Some(objects),
@@ -311,6 +313,7 @@ async fn answer<F: Federation, T: Serialize>(
 ) -> Result<Response, Problem> {
     let (by, language) = (proof(headers)?, preferred_language(headers));
     let workload = question.workload().clone();
+
     // A stale read is enough: agents can answer without a quorum.
     let reading = service.read_for(caller, Consistency::Stale).await?;
     let marks = reading.headers();
@@ -319,12 +322,14 @@ async fn answer<F: Federation, T: Serialize>(
             .headers(&marks));
     }
     drop(reading);
+
     let signed = SignedQuestion { question, by, cluster };
     let copies = service.in_time(service.federation.ask_agents(signed)).await.ok_or_else(Problem::timeout)?;
     let copies = copies.map_err(|refusal| Problem::from(refusal).headers(&marks))?;
     if let Some(refusal) = refused_everywhere(&copies) {
         return Err(Problem::from(refusal).headers(&marks));
     }
+
     let copies = copies.into_iter().map(|copy| shown(copy, language, &take)).collect();
     Ok((marks, Json(Answers { workload, copies })).into_response())
 }

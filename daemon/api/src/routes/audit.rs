@@ -70,6 +70,7 @@ pub async fn export<F: Federation>(
     if after.is_some() && (asked.from.is_some() || asked.manifest) {
         return Err(bad_query("after", || t!("problem-query-after-alone")));
     }
+
     // A stale read is enough, so that a site without a quorum can still export its archive.
     service.read_for(&caller, Consistency::Stale).await?;
     let place = service.gate.stream(&caller)?;
@@ -80,6 +81,7 @@ pub async fn export<F: Federation>(
         manifest: asked.manifest,
     });
     let chunks = service.in_time(export).await.ok_or_else(Problem::timeout)??;
+
     let guarded = futures::StreamExt::map(chunks, move |chunk| {
         let _held = &place;
         chunk

@@ -77,6 +77,7 @@ fn check<F: Federation>(
     if !request.is_fresh(now) {
         return Err(clocks_differ(request.time, now));
     }
+
     let key = state.key(&request.key).ok_or(Refusal::UnknownKey { key: request.key })?;
     if !federation.verifier().verify(&key.key, &request.signed_message(), &request.signature) {
         return Err(Refusal::BadSignature { key: request.key }.into());
@@ -89,6 +90,7 @@ fn check<F: Federation>(
         let needed = phrase::user_or_coordinator();
         return Err(Refusal::NotAuthorised { author, needed }.into());
     };
+
     Ok(CertificateOrder { csr: request.csr, name, common_name, owner: key.owner, key: request.key })
 }
 

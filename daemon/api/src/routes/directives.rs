@@ -223,9 +223,11 @@ pub async fn watch<F: Federation>(
     let reader = reader_name(&caller)?.clone();
     let marks = service.read_for(&caller, Consistency::Stale).await?.headers();
     let place = service.gate.stream(&caller)?;
+
     let changes = service.federation.watch_directives();
     let keep_alive = KeepAlive::new().interval(service.settings.keep_alive);
     let live = Live { service, reader, changes, sent: BTreeMap::new(), _place: place };
+
     let messages = stream::unfold(Some(live), move |live| {
         let instance = instance.clone();
         async move {
@@ -239,6 +241,7 @@ pub async fn watch<F: Federation>(
             }
         }
     });
+
     let messages = messages.flat_map(|messages: Vec<Message>| stream::iter(messages)).map(Ok::<_, Infallible>);
     Ok((marks, Sse::new(messages).keep_alive(keep_alive)).into_response())
 }

@@ -27,6 +27,7 @@ const MAX_JSON: usize = MAX_ENVELOPE / 3 * 4 + 4096;
 
 pub fn describe(to: &mut Description) {
     let binary = json!({"description": format!("The envelope in its binary form, at most {MAX_ENVELOPE} bytes.")});
+
     to.post("/v1/envelopes", "submitEnvelope", "changes", "Submits a signed change and waits for its outcome.")
         .more(
             "The envelope is signed, so no login is needed. Sending the same envelope again is safe: it takes effect \
@@ -128,6 +129,7 @@ fn answer(submitted: Submitted) -> Result<Response, Problem> {
             return Err(Problem::from(refusal.clone()).at(submitted.index).header(VERBUND_INDEX, index));
         }
     };
+
     let mut headers = HeaderMap::new();
     headers.insert(VERBUND_INDEX, index);
     let status = match accepted {

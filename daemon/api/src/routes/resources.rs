@@ -169,6 +169,7 @@ fn describe_any(to: &mut Description) {
     let lists: Vec<String> = Kind::ALL.iter().map(|kind| format!("{kind}List")).collect();
     let kind = to.answer::<Kind>();
     let metadata = Value::from(Metadata::json_schema(&mut to.answered));
+
     to.schemas.insert(
         "Resource".to_owned(),
         json!({
@@ -192,6 +193,7 @@ fn describe_any(to: &mut Description) {
     );
     let page = page_schema(to, json!({"type": "string", "enum": lists}), "Resource");
     to.schemas.insert("ResourceList".to_owned(), page);
+
     to.get("/v1/{kind}", "listResources", "resources", "Lists the resources of a kind, ordered by name, in pages.")
         .more("Each kind also has its own operation with typed answers. Only this operation supports `fields`.")
         .for_users()
@@ -202,6 +204,7 @@ fn describe_any(to: &mut Description) {
         .unless_known(&TAGGED)
         .answers_as((200, "A page."), "application/json", schema("ResourceList"), &TAGGED)
         .end();
+
     to.get("/v1/{kind}/{name}", "getResource", "resources", "Returns one resource.")
         .more("Each kind also has its own operation with typed answers. Only this operation supports `fields`.")
         .for_users()
@@ -230,6 +233,7 @@ pub async fn list<F: Federation>(
     let fields = fields(asked.fields.as_deref())?;
     let selector = selector(asked.selector.as_deref())?;
     let after = asked.next.as_deref().map(|token| after(token, kind)).transpose()?;
+
     let reading = service.read_for(&caller, asked.consistency).await?;
     let state = &reading.view.state;
     // At one index, a URL always has the same answer, so the index is a strong tag.
@@ -237,6 +241,7 @@ pub async fn list<F: Federation>(
     if crate::conditional::is_known(&headers, &tag) {
         return Ok(tagged(&headers, tag, reading.headers(), ()));
     }
+
     let page = page(&**state, kind, after, limit, (selector.as_ref(), fields.as_ref()));
     Ok(tagged(&headers, tag, reading.headers(), Json(page)))
 }
@@ -250,12 +255,14 @@ fn page(
 ) -> ResourceList {
     let batch_size = if selector.is_some() { MAX_LIMIT } else { limit };
     let (mut items, mut checked, mut more) = (Vec::new(), 0, true);
+
     while more && items.len() < limit && checked < MAX_CHECKED {
         // Reading one more than needed shows whether there are others.
         let mut batch = state.list(kind, after.as_deref(), batch_size + 1);
         more = batch.len() > batch_size;
         batch.truncate(batch_size);
         checked += batch.len();
+
         for resource in batch {
             if items.len() == limit {
                 more = true;
@@ -268,6 +275,7 @@ fn page(
             after = Some(resource.metadata.name);
         }
     }
+
     let next = after.filter(|_| more).map(|last| Continue::new(kind, last).to_token());
     ResourceList {
         api_version: API_VERSION.to_owned(),
@@ -289,11 +297,13 @@ pub async fn get<F: Federation>(
     reader_name(&caller)?;
     let asked = query(parsed)?;
     let fields = fields(asked.fields.as_deref())?;
+
     let reading = service.read_for(&caller, asked.consistency).await?;
     let marks = reading.headers();
     let Some(resource) = reading.view.state.get(kind, &name) else {
         return Err(not_found(kind, &name).headers(&marks));
     };
+
     let tag = etag(resource.metadata.resource_version);
     Ok(tagged(&headers, tag, marks, Json(selected(whole(&resource), fields.as_ref())).into_response()))
 }

@@ -61,12 +61,14 @@ pub async fn session<F: Federation>(
     crate::service::reader_name(&caller)?;
     let key = path.ok().and_then(|Path(text)| text.parse::<KeyId>().ok());
     let key = key.ok_or_else(|| Problem::with_detail(ProblemKind::Malformed, || t!("problem-key-id")))?;
+
     let reading = service.read_for(&caller, query(parsed)?.consistency).await?;
     let (state, marks) = (&reading.view.state, reading.headers());
     if state.key(&key).is_none() {
         let detail = || t!("problem-no-key", key = key.to_string());
         return Err(Problem::with_detail(ProblemKind::NotFound, detail).headers(&marks));
     }
+
     let document = SessionDocument {
         federation: state.federation(),
         generation: state.generation(),

@@ -50,6 +50,7 @@ pub async fn status<F: Federation>(
             Err(problem) => return Err(problem),
         },
     };
+
     let status = service.in_time(service.federation.status()).await.ok_or_else(Problem::timeout)?;
     let status = if wanted.delays { status } else { status.without_delays() };
     Ok(if in_full { Json(status).into_response() } else { Json(status.public()).into_response() })

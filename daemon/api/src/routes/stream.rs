@@ -66,6 +66,7 @@ pub async fn submit_stream<F: Federation>(
     expect_type(&headers, &[ENVELOPES_TYPE])?;
     let place = service.gate.stream(&caller)?;
     let form = Form::accepted(&headers);
+
     let (sender, receiver) = mpsc::channel(CHUNKS);
     let settings = &service.settings;
     let reader = FrameReader::new(body, MAX_ENVELOPE, settings.body_timeout, settings.idle_timeout);
@@ -74,6 +75,7 @@ pub async fn submit_stream<F: Federation>(
         pump.run().await;
         drop(place);
     });
+
     let results = ReceiverStream::new(receiver).map(Ok::<_, std::convert::Infallible>);
     Ok(([(CONTENT_TYPE, form.media_type())], Body::from_stream(results)).into_response())
 }
@@ -128,6 +130,7 @@ impl<F: Federation> Pump<F> {
     async fn run(mut self) {
         let shutdown = self.service.settings.shutdown.clone();
         let max_in_flight = self.service.settings.max_in_flight.max(1);
+
         while self.open || !self.pending.is_empty() {
             let takes_more = self.open && self.pending.len() < max_in_flight;
             let sent = tokio::select! {
@@ -153,6 +156,7 @@ impl<F: Federation> Pump<F> {
                 let (service, language, ordinal) = (Arc::clone(&self.service), self.language, self.next);
                 self.next += 1;
                 let mut submission = async move { submit(&service, envelope, ordinal, language).await }.boxed();
+
                 // Poll it here and not when its turn comes, so that envelopes enter the log in the order in which they
                 // arrived.
                 match futures::poll!(&mut submission) {

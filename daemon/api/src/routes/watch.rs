@@ -85,6 +85,7 @@ pub async fn watch<F: Federation>(
     let asked = query(parsed)?;
     let kinds = kinds(asked.kinds.as_deref())?;
     let begin = begin(asked.from.as_deref(), &headers)?;
+
     let reading = service.read_for(&caller, asked.consistency).await?;
     let index = reading.view.state.index();
     let position = match begin {
@@ -95,6 +96,7 @@ pub async fn watch<F: Federation>(
     // behind.
     let ahead = position.index > index && asked.consistency == Consistency::Linearizable;
     let from = position.first_wanted().filter(|_| !ahead).ok_or_else(|| ahead_of_log(index))?;
+
     let place = service.gate.stream(&caller)?;
     let changes = service.in_time(service.federation.watch(from, &kinds)).await.ok_or_else(Problem::timeout)??;
     let head = match begin {
@@ -102,6 +104,7 @@ pub async fn watch<F: Federation>(
         Begin::Now => bookmark_once(index, false).boxed(),
         Begin::After(_) => stream::empty().boxed(),
     };
+
     let keep_alive = KeepAlive::new().interval(service.settings.keep_alive);
     let live = Live::new(service, reader, language, instance, changes, position, place).into_stream();
     let messages = head.chain(live).map(Ok::<_, Infallible>);
@@ -247,6 +250,7 @@ impl<F: Federation> Live<F> {
                 if position <= self.position {
                     return None;
                 }
+
                 self.position = position;
                 Some(message("change", &event).id(position.to_string()))
             }
@@ -256,6 +260,7 @@ impl<F: Federation> Live<F> {
                 if soon || position <= self.position {
                     return None;
                 }
+
                 (self.position, self.last_bookmark) = (position, Some(Instant::now()));
                 Some(bookmark(index, false))
             }

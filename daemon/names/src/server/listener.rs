@@ -73,6 +73,7 @@ pub async fn serve_udp<D: Directory>(
 ) {
     let mut rate = RateLimit::new(limits.udp_per_second, Instant::now());
     let mut packet = vec![0; usize::from(MAX_REQUEST)];
+
     loop {
         let (length, source) = match socket.recv_from(&mut packet).await {
             Ok(received) => received,
@@ -81,6 +82,7 @@ pub async fn serve_udp<D: Directory>(
                 continue;
             }
         };
+
         let is_admitted = rate.admits(source.ip(), Instant::now());
         counters.limited.fetch_add(u64::from(!is_admitted), Ordering::Relaxed);
         let transport = if is_admitted { Transport::Udp } else { Transport::UdpAboveRate };
@@ -102,6 +104,7 @@ pub async fn serve_tcp<D: Directory + 'static>(
     let Limits { connections, connections_per_source, .. } = limits;
     let gate = Gate::new(verbund_tls::Limits { connections, connections_per_source, ..verbund_tls::Limits::default() });
     let mut open = JoinSet::new();
+
     loop {
         let (stream, source) = match listener.accept().await {
             Ok(accepted) => accepted,
@@ -110,6 +113,7 @@ pub async fn serve_tcp<D: Directory + 'static>(
                 continue;
             }
         };
+
         while open.try_join_next().is_some() {}
         let Some(mut slot) = gate.enter(source.ip()) else {
             counters.limited.fetch_add(1, Ordering::Relaxed);
@@ -117,6 +121,7 @@ pub async fn serve_tcp<D: Directory + 'static>(
         };
         // There is no handshake.
         slot.settle();
+
         let connection = serve_connection(stream, directory.clone(), limits, counters.clone());
         open.spawn(async move {
             // An error only ends the connection of this client.

@@ -29,6 +29,7 @@ pub fn parse(header: &Header, decoder: &mut BinDecoder<'_>) -> Option<Request> {
     if counts.queries != 1 || records > MAX_RECORDS {
         return None;
     }
+
     let query = Query::read(decoder).ok()?;
     let mut edns = None;
     for position in 0..records {
@@ -38,6 +39,7 @@ pub fn parse(header: &Header, decoder: &mut BinDecoder<'_>) -> Option<Request> {
         let [_, version, flags, _] = decoder.read_u32().ok()?.unverified().to_be_bytes();
         let length = decoder.read_u16().ok()?.unverified();
         decoder.read_slice(usize::from(length)).ok()?;
+
         if kind == RecordType::OPT {
             if edns.is_some() || position < first_additional || !owner.is_root() {
                 return None;
@@ -45,5 +47,6 @@ pub fn parse(header: &Header, decoder: &mut BinDecoder<'_>) -> Option<Request> {
             edns = Some(RequestEdns { version, payload: class, dnssec_ok: flags & 0x80 != 0 });
         }
     }
+
     decoder.is_empty().then_some(Request { query, edns })
 }

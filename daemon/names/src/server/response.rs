@@ -28,6 +28,7 @@ pub fn respond(directory: &impl Directory, packet: &[u8], transport: Transport) 
     let header = Header::read(&mut decoder).ok().filter(|header| header.message_type == MessageType::Query)?;
     let mut response = Message::response(header.id, header.op_code);
     response.metadata.recursion_desired = header.recursion_desired;
+
     let request = request::parse(&header, &mut decoder);
     let edns = request.as_ref().and_then(|request| request.edns);
     if let Some(Request { query, .. }) = &request {
@@ -38,6 +39,7 @@ pub fn respond(directory: &impl Directory, packet: &[u8], transport: Transport) 
         own.set_max_payload(EDNS_PAYLOAD).set_dnssec_ok(asked.dnssec_ok);
         response.edns = Some(own);
     }
+
     let code = match &request {
         _ if header.op_code != OpCode::Query => ResponseCode::NotImp,
         None => ResponseCode::FormErr,
@@ -45,6 +47,7 @@ pub fn respond(directory: &impl Directory, packet: &[u8], transport: Transport) 
         Some(request) => zone::answer(directory, &request.query, &mut response),
     };
     response.metadata.response_code = code;
+
     let limit = match transport {
         Transport::Udp => edns.map_or(PLAIN_PAYLOAD, |edns| edns.payload.clamp(PLAIN_PAYLOAD, EDNS_PAYLOAD)).into(),
         Transport::UdpAboveRate => packet.len(),

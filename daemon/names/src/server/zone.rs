@@ -41,6 +41,7 @@ pub fn answer(directory: &impl Directory, query: &Query, response: &mut Message)
     let Some(zone) = directory.zone_of(&host).filter(|zone| !zone.servers.is_empty()) else {
         return ResponseCode::Refused;
     };
+
     // Records carry the name as it was asked, because resolvers compare its case to detect forged responses.
     let owner = &query.name;
     let is_apex = is_whole && host == zone.name;
@@ -62,6 +63,7 @@ pub fn answer(directory: &impl Directory, query: &Query, response: &mut Message)
             Node::Empty => {}
         },
     }
+
     if response.answers.is_empty() {
         response.authorities.push(soa(directory, zone, name(&zone.name)));
     }

@@ -69,6 +69,7 @@ impl Records {
             _ => None,
         };
         let owned = self.owned();
+
         match (written, entry) {
             (Some((theirs, _)), Some(_)) if theirs.federation != stamp.federation => Plan::Foreign,
             (Some((theirs, _)), None) if theirs.federation != stamp.federation => Plan::Keep,
@@ -92,6 +93,7 @@ impl Records {
         let (host, marker, owned) = (wire::name(&self.host), Marker::name(&self.host), self.owned());
         // A marker has room for a thousand addresses, and a name has far fewer.
         let Some(text) = Marker::record(stamp, epoch, wanted) else { return Plan::Keep };
+
         let mut prerequisites = vec![match self.marker() {
             Some((old, _)) => Record::from_rdata(marker.clone(), 0, RData::TXT(old.clone())),
             None => absent(&marker, RecordType::ANY),
@@ -103,6 +105,7 @@ impl Records {
         if owned.is_empty() {
             prerequisites.extend([absent(&host, RecordType::A), absent(&host, RecordType::AAAA)]);
         }
+
         let address = |address: &IpAddr, ttl| Record::from_rdata(host.clone(), ttl, address_data(*address));
         let mut updates: Vec<Record> = owned.iter().map(|old| in_class(address(old, 0), DNSClass::NONE)).collect();
         updates.extend(wanted.iter().map(|new| address(new, ttl)));

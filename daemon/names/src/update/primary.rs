@@ -98,9 +98,11 @@ impl Primary {
         let now = SystemTime::now().duration_since(UNIX_EPOCH).map_err(|_| Fault::Clock)?.as_secs();
         let mut verifier = request.finalize(&self.signer, now).ok().flatten().ok_or(Fault::Key)?;
         let bytes = request.to_vec().map_err(std::io::Error::other)?;
+
         timeout(TIMEOUT, write_message(&mut self.stream, &bytes)).await??;
         let bytes = timeout(TIMEOUT, read_message(&mut self.stream, u16::MAX)).await??;
         let response = Message::from_vec(&bytes).map_err(|_| Fault::Unverified)?;
+
         let signature = &response.signature().ok_or(Fault::Unverified)?.data;
         // A server cannot sign that it lacks the key. So these errors only select the text of the failure.
         match signature.error {
@@ -109,6 +111,7 @@ impl Primary {
             None if signature.time.abs_diff(now) > u64::from(signature.fudge) => return Err(Fault::Clock),
             None => {}
         }
+
         // The response's signature covers that of the request, so an earlier response does not pass.
         verifier.verify(&bytes).map_err(|_| Fault::Unverified)?;
         if response.message_type != MessageType::Response || response.id != request.id {

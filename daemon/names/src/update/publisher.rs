@@ -119,6 +119,7 @@ impl Publisher {
         if due.is_empty() {
             return sent;
         }
+
         let mut primary = Primary::connect(&self.server, &self.zone, &self.key).await;
         for (position, (_, host, entry)) in due.into_iter().enumerate() {
             let result = match &mut primary {
@@ -131,6 +132,7 @@ impl Publisher {
             }
             sent.failed += u64::from(!self.record(&host, result, now));
         }
+
         if was_failing && self.failure().is_none() {
             tracing::info!(zone = %self.zone, server = %self.server, "name server accepts updates again");
         }
@@ -147,6 +149,7 @@ impl Publisher {
             }
             Err(fault) => (Some(fault), None),
         };
+
         if let Some(fault) = &fault
             && !self.names.values().any(|tracked| tracked.fault.as_ref() == Some(fault))
         {
@@ -154,6 +157,7 @@ impl Publisher {
             tracing::warn!(zone = %self.zone, server = %self.server, %host, %reason,
                 "cannot update a DNS name; it may lead to a former site until a retry succeeds");
         }
+
         let (is_ok, is_settled) = (fault.is_none(), fault.is_none() && newer.is_none());
         let Some(tracked) = self.names.get_mut(host) else { return is_ok };
         let wait = if is_settled {
@@ -163,6 +167,7 @@ impl Publisher {
             tracked.backoff.next_delay()
         };
         (tracked.due, tracked.fault, tracked.newer) = (Some(now + wait), fault, newer);
+
         if is_settled && tracked.entry.is_none() {
             self.names.remove(host);
         }
@@ -204,9 +209,11 @@ async fn publish(
                 code => return Err(Fault::Refused(host.clone(), code)),
             },
         }
+
         // The name follows the workload, but the other addresses still lead users elsewhere.
         let is_shared = entry.is_some() && !records.added_by_others().is_empty();
         return if is_shared { Err(Fault::Foreign(host.clone())) } else { Ok(Outcome::Done) };
     }
+
     Err(Fault::Contended(host.clone()))
 }

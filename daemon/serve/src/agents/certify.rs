@@ -28,11 +28,13 @@ pub fn check(state: &State, request: &LoginRequest) -> Result<ClusterName, Agent
             "the request is too old, or the clocks of agent and daemon differ; check both clocks".to_owned(),
         ));
     }
+
     let key = state.key(&request.key).filter(|key| !key.value.revoked);
     let key = key.ok_or_else(|| refused(format!("the key {} is not registered, or was revoked", request.key)))?;
     if !AwsVerifier.verify(&key.value.key, &request.signed_message(), &request.signature) {
         return Err(refused(format!("the request is not signed with the key {}", request.key)));
     }
+
     match &key.value.owner {
         KeyOwner::Agent { cluster } => Ok(cluster.clone()),
         _ => Err(refused(format!("the key {} does not belong to an agent", request.key))),
@@ -50,6 +52,7 @@ pub fn issue(
     let unavailable = |error: String| AgentServiceError::Unavailable(error);
     let key = ProvenKey::from_csr(request.csr.as_bytes()).map_err(|error| refused(error.to_string()))?;
     let name = SiteName::new(cluster.as_str()).map_err(|error| refused(error.to_string()))?;
+
     // A panic while the lock was held leaves the keys as they were.
     let mut keys = keys.lock().unwrap_or_else(PoisonError::into_inner);
     let spiffe_id = SpiffeId { trust_domain: keys.trust_domain().clone(), subject: Subject::Agent(name) };
@@ -57,6 +60,7 @@ pub fn issue(
     let issued = waiting(|| keys.issue_leaf(&leaf, OffsetDateTime::now_utc()));
     let issued = issued.map_err(|error| unavailable(error.to_string()))?;
     tracing::info!(%cluster, "issued a certificate to an agent");
+
     let chain = vec![issued.der().to_vec(), keys.ca().certificate().der().to_vec()];
     let anchors = anchors.iter().map(|anchor| anchor.0.clone()).collect();
     Ok(Certified { chain, anchor: keys.anchor_certificate().der().to_vec(), anchors })

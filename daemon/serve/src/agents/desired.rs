@@ -41,15 +41,18 @@ impl Copies {
             };
             workloads.insert(name.clone(), self.keep(name, workload.version, copy, manifests));
         }
+
         let lacking: Vec<_> = known.iter().filter(|name| !workloads.contains_key(*name)).cloned().collect();
         for name in lacking {
             // Neither the workload nor the cluster's site is in the state.
             let Some(gone) = gone(state, cluster, &name) else { continue };
             workloads.insert(name.clone(), self.keep(name, 0, gone, &[]));
         }
+
         self.copies.retain(|name, _| workloads.contains_key(name));
         self.secrets.keep(&workloads);
         self.sealed_manifests.keep(&workloads);
+
         Desired {
             index: state.applied().index,
             cluster: cluster.name.clone(),
@@ -103,6 +106,7 @@ fn database(state: &State, workload: &Workload) -> Option<DesiredDatabase> {
 /// Returns the copy, still without its manifests.
 fn wanted(workload: &Held<Workload>, copy: &PlacedCopy) -> DesiredCopy {
     let Workload { name, organisation, spec, .. } = &workload.value;
+
     DesiredCopy {
         workload: name.clone(),
         organisation: organisation.clone(),
@@ -128,6 +132,7 @@ fn gone(state: &State, cluster: &Cluster, name: &WorkloadName) -> Option<Desired
     let workload = state.workload(name).map(|held| &held.value);
     let of_site = || state.site(&cluster.site).map(|site| site.value.organisation.clone());
     let organisation = workload.map(|workload| workload.organisation.clone()).or_else(of_site)?;
+
     Some(DesiredCopy {
         workload: name.clone(),
         organisation,

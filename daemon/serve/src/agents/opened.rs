@@ -30,12 +30,14 @@ impl Opened {
         let found = |secret: &SecretName| state.secret(&(workload.clone(), secret.clone()));
         let versions: Vec<_> =
             needed.iter().map(|secret| (secret.clone(), found(secret).map_or(0, |held| held.version))).collect();
+
         let known = self.0.get(workload);
         if let Some(known) = known.filter(|known| known.versions == versions)
             && known.secrets.iter().all(DesiredSecret::is_open)
         {
             return Arc::clone(&known.secrets);
         }
+
         let before = |at: &(SecretName, u64)| {
             let known = known?;
             let place = known.versions.iter().position(|other| other == at)?;
@@ -45,6 +47,7 @@ impl Opened {
             Some(opened) if opened.is_open() => opened.clone(),
             before => opening.open(state, workload, &at.0, found(&at.0), before),
         };
+
         let secrets: Arc<[DesiredSecret]> = versions.iter().map(one).collect();
         self.0.insert(workload.clone(), Of { versions, secrets: Arc::clone(&secrets) });
         secrets

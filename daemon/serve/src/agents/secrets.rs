@@ -34,6 +34,7 @@ impl SecretOpener {
             let content = SecretContent::Closed { reason: "the secret has not been sealed yet".to_owned() };
             return DesiredSecret { name: name.clone(), stamp: String::new(), content };
         };
+
         let context = SealingContext::of(&state.federation().value.id, &secret.value);
         // A panic while the lock was held leaves the keys as they were.
         let opener = self.keys.lock().unwrap_or_else(PoisonError::into_inner).opener_of(&secret.value.sealed);
@@ -47,6 +48,7 @@ impl SecretOpener {
             }
             Err(error) => SecretContent::Closed { reason: error.to_string() },
         };
+
         // A secret that was deleted and created again gets another stamp. One that was encrypted again with the same values
         // keeps it.
         let stamp = format!("{}-{}", secret.created, secret.value.values_since);

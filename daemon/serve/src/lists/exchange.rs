@@ -64,11 +64,13 @@ async fn answer(
         let admitted = limiter.admit(source, Instant::now());
         admitted.map_err(|left| JoinRefusal::TooMany { seconds: left.as_secs() + 1 })?;
     }
+
     if message.lists.len() > MAX_LISTS || message.held.len() > MAX_LISTS {
         return Err(Refused(JoinRefusal::Malformed {
             reason: format!("too many lists; at most {MAX_LISTS} are allowed"),
         }));
     }
+
     for brought in &message.lists {
         take(&answering.lists, brought);
     }
@@ -133,6 +135,7 @@ impl Exchange {
         let (state, _) = self.node.read_stale();
         let mut failed = BTreeSet::new();
         let mut reached = BTreeSet::new();
+
         for (site, addresses, pinned) in members(&state, me) {
             // A site may have several anchors, of which its node shows one.
             let place = (site, addresses.clone());
@@ -150,6 +153,7 @@ impl Exchange {
                 }
             }
         }
+
         failed.is_empty()
     }
 

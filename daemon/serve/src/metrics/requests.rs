@@ -31,6 +31,7 @@ impl Requests {
     pub fn new() -> Self {
         let took = Family::new_with_constructor((|| Histogram::new(BOUNDS)) as fn() -> Histogram);
         let ended = Family::<Labels, Counter>::default();
+
         let mut registry = Registry::default();
         registry.register(
             "verbund_http_request_duration_seconds",
@@ -46,6 +47,7 @@ impl Requests {
              Many 401, 403 or 429 come from a misconfigured program or from an attacker",
             ended.clone(),
         );
+
         Self { registry: Arc::new(registry), took, ended }
     }
 

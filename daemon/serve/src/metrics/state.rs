@@ -16,6 +16,7 @@ pub fn metrics(page: &mut Page, state: &State, status: &Status) {
     workloads(page, state, status);
     databases(page, state, status.now);
     awaited(page, state, status.now);
+
     page.gauges(
         "verbund_evidence_expiry_timestamp_seconds",
         "Unix time at which evidence about members expires; workloads that require it then move away. The site's \
@@ -54,6 +55,7 @@ fn clusters(page: &mut Page, state: &State, status: &Status) {
         missing.push((labels.clone(), without_lease.contains(&cluster.name)));
         leased.push((labels, state.lease(&cluster.name).is_some_and(|lease| lease.value.open)));
     }
+
     page.gauges(
         "verbund_cluster_ready",
         "1 if the cluster can run pods, as its agent reports. 0: its API server or its nodes have failed, or its agent \
@@ -106,6 +108,7 @@ fn workloads(page: &mut Page, state: &State, status: &Status) {
         };
         *counts.entry(name).or_default() += 1;
     }
+
     page.gauges(
         "verbund_workloads",
         "Number of workloads by status. nowhere: no cluster is suitable. failed: a copy does not start, or has no \
@@ -149,6 +152,7 @@ fn awaited(page: &mut Page, state: &State, now: Millis) {
         let change = &held.value;
         change.kind == ChangeKind::Emergency && !change.closed && member(&change.organisation)
     });
+
     let counts = [
         ("admission", admissions.count()),
         ("proposal", proposals.count()),
@@ -156,6 +160,7 @@ fn awaited(page: &mut Page, state: &State, now: Millis) {
         ("failover", decisions.count()),
         ("review", reviews.count()),
     ];
+
     page.gauges(
         "verbund_awaited",
         "Decisions that are pending, by kind. failover: a workload is down until somebody decides (verbund failover \

@@ -41,10 +41,12 @@ impl Reader {
             let (state, began) = (self.node.read_stale().0, Instant::now());
             let (index, lease, is_needed) = (state.applied().index, lease(&state), has_names(&state));
             drop(state);
+
             if !is_needed {
                 next_change(&self.node, index, Duration::from_secs(60)).await;
                 continue;
             }
+
             match self.node.read().await {
                 Ok(_) => {
                     *self.confirmed.lock().unwrap_or_else(PoisonError::into_inner) = Some(began);
@@ -59,6 +61,7 @@ impl Reader {
                 }
                 Err(_) => {}
             }
+
             tokio::time::sleep_until((began + lease / READS_PER_LEASE).into()).await;
         }
     }

@@ -86,6 +86,7 @@ async fn follow(
         publisher.want(entries(state, &zone));
         state.zone(&zone).is_some_and(|found| found.value.updates.as_ref() == Some(&updates))
     };
+
     let mut taken = None;
     loop {
         let state = node.read_stale().0;
@@ -94,6 +95,7 @@ async fn follow(
             break;
         }
         drop(state);
+
         // A node without a majority sends nothing. The status already warns of that.
         if publisher.is_due(Instant::now())
             && let Ok(state) = node.read().await
@@ -105,9 +107,11 @@ async fn follow(
             progress.accepted.fetch_add(sent.accepted, Ordering::Relaxed);
             progress.failed.fetch_add(sent.failed, Ordering::Relaxed);
         }
+
         progress.set_failure(&zone, &updates.server, publisher.failure());
         next_change(&node, index, if publisher.is_due(Instant::now()) { Duration::ZERO } else { TICK }).await;
     }
+
     progress.set_failure(&zone, &updates.server, None);
     zone
 }

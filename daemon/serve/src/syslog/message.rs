@@ -29,11 +29,13 @@ pub fn render(origin: &Origin, record: &AuditRecord) -> String {
     let Summary { kind, key, refused, subject: _ } = Summary::of(record);
     let severity = if refused.is_some() { WARNING } else { NOTICE };
     let time = verbund_model::instant::rfc3339(record.time);
+
     let mut data = String::new();
     let mut field = |name: &str, value: &str| {
         // Writing to a string cannot fail.
         let _ = write!(data, " {name}=\"{}\"", escape(value));
     };
+
     field("federation", &origin.federation.to_string());
     field("index", &record.at.index.to_string());
     field("term", &record.at.term.to_string());
@@ -43,6 +45,7 @@ pub fn render(origin: &Origin, record: &AuditRecord) -> String {
     }
     field("outcome", refused.as_deref().unwrap_or("accepted"));
     field("record", &sha256(&record.to_bytes()).to_string());
+
     let text = match &refused {
         Some(refusal) => format!("{kind} refused: {refusal}"),
         None => kind,

@@ -37,6 +37,7 @@ pub fn authorise(
     if let Question::DryRun(asked) = question {
         return triable(state, own, cluster, asked, &by.login.key, now);
     }
+
     let workload = question.workload();
     let site = state.site(own).map(|site| &site.value);
     let is_own = state.cluster(cluster).is_some_and(|cluster| cluster.value.site == *own);
@@ -47,6 +48,7 @@ pub fn authorise(
     let (Some(site), Some(organisation), true, true) = (site, organisation, is_own, is_there) else {
         return Err(Refusal::NotFound { what: phrase::copy_at_cluster_of(workload, cluster, own) });
     };
+
     let sites_of = |home: &OrgName, user: &UserId, role| {
         state.role_binding(&(home.clone(), user.clone(), role)).map(|binding| binding.value.sites.clone())
     };
@@ -54,10 +56,12 @@ pub fn authorise(
         state.authorise_clearing(&by.login.key, workload, now)?;
         return clearable(clearing, cluster, placement, state.replication(workload).map(|held| &held.value));
     }
+
     let events = matches!(question, Question::Events(_) | Question::Data(_));
     if may(&asker, sites_of, organisation, (&site.organisation, own), events) {
         return Ok(());
     }
+
     let author = registered.map_or_else(|| Phrase::Text(String::new()), author);
     let operator = phrase::user_with_role_in(UserRole::Softwarebetreiber, organisation);
     let mut needed = phrase::either(operator, phrase::user_with_role_for(UserRole::Plattformbetreiber, own));
@@ -91,6 +95,7 @@ fn clearable(
     if clearing.cluster != *cluster {
         return conflict(phrase::cleared_elsewhere(workload, &clearing.cluster, cluster));
     }
+
     let Some(placement) = placement else { return Ok(()) };
     let is_detached = replication.and_then(Replication::detached) == Some(cluster);
     let has_copy = placement.copies.iter().any(|copy| copy.cluster == *cluster);
@@ -101,6 +106,7 @@ fn clearable(
         let (found, now) = (clearing.epoch, placement.epoch);
         return conflict(phrase::has_moved_since(workload, found, now));
     }
+
     Ok(())
 }
 
@@ -116,6 +122,7 @@ fn triable(
 ) -> Result<(), Refusal> {
     let Workload { name, organisation, customer, spec, .. } = asked.workload.clone();
     let conflict = |what: Phrase| Err(Refusal::Conflict { what });
+
     if state.cluster(cluster).is_none_or(|found| found.value.site != *own) {
         return Err(Refusal::NotFound { what: phrase::cluster_of_site(cluster, own) });
     }
@@ -125,6 +132,7 @@ fn triable(
     if state.workload(&name).is_some_and(|there| there.value.organisation != organisation) {
         return conflict(phrase::workload_of_others(name));
     }
+
     let command = Command::ApplyWorkload { name, organisation, customer, spec, expect: None, emergency: None };
     state.authorise(key, &command, now)
 }
@@ -141,6 +149,7 @@ fn proven(
     if login.federation != federation {
         return Err(Refusal::WrongFederation { found: login.federation });
     }
+
     let registered = registered.ok_or(Refusal::UnknownKey { key: login.key })?;
     if registered.revoked {
         return Err(Refusal::KeyRevoked { key: login.key });
@@ -151,6 +160,7 @@ fn proven(
     if !AwsVerifier.verify(&registered.key, &login.signed_message(), &login.signature) {
         return Err(Refusal::BadSignature { key: login.key });
     }
+
     let asking = ProvenKey::from_csr(login.csr.as_bytes())
         .map_err(|error| Refusal::BadProof { which: Phrase::Text(error.to_string()) })?;
     let message = by.signed_message(&question_bytes(question));

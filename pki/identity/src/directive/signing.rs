@@ -20,6 +20,7 @@ pub fn signatures(
     if signed.signatures.len() > MAX_SIGNATURES {
         return Err(DirectiveError::TooManySignatures { found: signed.signatures.len() });
     }
+
     let message = Directive::message(&signed.payload.0);
     let mut signers = BTreeSet::new();
     for DirectiveSignature { key, signature } in &signed.signatures {
@@ -33,6 +34,7 @@ pub fn signatures(
             return Err(DirectiveError::BadSignature { key: *key });
         }
     }
+
     Ok(signers)
 }
 
@@ -50,12 +52,14 @@ pub fn add_signature(
     if !verifier.verify(key, &Directive::message(&signed.payload.0), &signature) {
         return Err(bad());
     }
+
     if signed.signatures.iter().any(|one| one.key == id) {
         return Ok(());
     }
     if signed.signatures.len() == MAX_SIGNATURES {
         return Err(DirectiveError::TooManySignatures { found: MAX_SIGNATURES + 1 });
     }
+
     signed.signatures.push(DirectiveSignature { key: id, signature: Der(signature) });
     Ok(())
 }

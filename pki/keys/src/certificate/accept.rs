@@ -65,6 +65,7 @@ fn rule(reason: impl Into<String>, wanted: &'static str) -> AcceptError {
 fn check_rights(certificate: &X509Certificate<'_>) -> Result<(), AcceptError> {
     const CONSTRAINTS: &str = "basicConstraints critical, CA:TRUE, pathlen:0";
     const USAGE: &str = "keyUsage critical, keyCertSign, cRLSign";
+
     let constraints = certificate.basic_constraints().ok().flatten();
     let constraints = constraints.ok_or_else(|| rule("basicConstraints are missing", CONSTRAINTS))?;
     if !constraints.value.ca || !constraints.critical || constraints.value.path_len_constraint != Some(0) {
@@ -72,16 +73,19 @@ fn check_rights(certificate: &X509Certificate<'_>) -> Result<(), AcceptError> {
         let found = format!("basicConstraints: CA {ca}, path length {path_len:?}, critical {}", constraints.critical);
         return Err(rule(found, CONSTRAINTS));
     }
+
     let usage = certificate.key_usage().ok().flatten().ok_or_else(|| rule("keyUsage is missing", USAGE))?;
     if !usage.critical || !usage.value.key_cert_sign() || !usage.value.crl_sign() {
         return Err(rule(format!("keyUsage: {}, critical {}", usage.value, usage.critical), USAGE));
     }
+
     // Verifiers apply the extendedKeyUsage of a CA to the certificates below it.
     if let Ok(Some(usage)) = certificate.extended_key_usage()
         && !(usage.value.any || usage.value.server_auth && usage.value.client_auth)
     {
         return Err(rule("extendedKeyUsage does not allow TLS", "no extendedKeyUsage, or serverAuth and clientAuth"));
     }
+
     // rustls-webpki enforces constraints on DNS names and IP addresses. It refuses every certificate below a constraint on URIs
     // or directory names. Other constraints, such as those on mail addresses, do not affect our certificates.
     let wanted = "no such constraints (constraints on DNS names and IP addresses are allowed)";
@@ -100,6 +104,7 @@ fn check_rights(certificate: &X509Certificate<'_>) -> Result<(), AcceptError> {
             wanted,
         ));
     }
+
     Ok(())
 }
 

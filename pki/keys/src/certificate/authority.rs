@@ -231,9 +231,11 @@ pub(super) fn sign_below(
     if !info.is_valid_at(now) {
         return Err(IssueError::CaNotValid { what, not_before: info.not_before, not_after: info.not_after });
     }
+
     parameters.not_after = parameters.not_after.min(info.not_after);
     parameters.serial_number = Some(serial()?);
     parameters.use_authority_key_identifier_extension = true;
+
     let key = KeyAdapter::new(signer);
     let issuer = Issuer::from_ca_cert_der(&ca.der().into(), &key).map_err(|e| encoding(e, &key))?;
     let issued = parameters.signed_by(&Subject(subject), &issuer).map_err(|e| encoding(e, &key))?;

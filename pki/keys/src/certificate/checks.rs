@@ -149,9 +149,11 @@ impl Check<'_> {
         let Ok(Some(usage)) = self.certificate.key_usage() else {
             return self.found(rule, "keyUsage is missing");
         };
+
         if !usage.critical {
             self.found(rule, "keyUsage is not critical");
         }
+
         let (cert_sign, crl_sign) = (usage.value.key_cert_sign(), usage.value.crl_sign());
         if self.role != Role::Leaf {
             if !cert_sign || !crl_sign {
@@ -159,6 +161,7 @@ impl Check<'_> {
             }
             return;
         }
+
         if !usage.value.digital_signature() {
             self.found(rule, "keyUsage lacks digitalSignature");
         }
@@ -202,12 +205,14 @@ impl Check<'_> {
             Role::Intermediate => (MAX_INTERMEDIATE, 5),
             Role::Leaf => (MAX_LEAF, 3),
         };
+
         if until < from {
             self.found("TLS_CERT_11", "it ends before it begins");
         } else if until - from > most {
             let days = (until - from).whole_days();
             self.found("TLS_CERT_11", format!("it is valid for {days} days; at most {years} years are allowed"));
         }
+
         if now < from {
             self.found("TLS_CERT_12", format!("it is not valid before {from}"));
         }

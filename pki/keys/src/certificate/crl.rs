@@ -95,16 +95,19 @@ impl RevocationList {
         if der.len() > MAX_LIST {
             return Err(CertificateError::Size { length: der.len(), max: MAX_LIST });
         }
+
         let (rest, list) = CertificateRevocationList::from_der(der).map_err(|e| form(e.to_string()))?;
         if !rest.is_empty() {
             return Err(form(format!("{} extra bytes at the end", rest.len())));
         }
+
         let number = list.crl_number().ok_or_else(|| form("the number is missing".to_owned()))?.to_bytes_be();
         if number.len() > 8 {
             return Err(form("the number has more than 64 bits".to_owned()));
         }
         let next_update =
             list.next_update().ok_or_else(|| form("the time of the next update is missing".to_owned()))?;
+
         let entry = |entry: &RevokedCertificate<'_>| Revoked {
             serial: entry.raw_serial().to_vec(),
             since: entry.revocation_date.to_datetime(),
@@ -173,12 +176,14 @@ impl IssuingCa {
             let (not_before, not_after) = (info.not_before, info.not_after);
             return Err(IssueError::CaNotValid { what: "CA", not_before, not_after });
         }
+
         let failed = |reason: String| IssueError::Encoding { reason };
         // Lists store whole seconds.
         let now = OffsetDateTime::from_unix_timestamp(now.unix_timestamp()).map_err(|e| failed(e.to_string()))?;
         let this_update = now.checked_sub(BACKDATE).ok_or_else(|| failed("invalid time".to_owned()))?;
         let length = time::Duration::try_from(valid).map_err(|e| failed(e.to_string()))?;
         let next_update = now.checked_add(length).ok_or_else(|| failed("the validity is too long".to_owned()))?;
+
         let entry = |revoked: &Revoked| RevokedCertParams {
             serial_number: SerialNumber::from_slice(&revoked.serial),
             // `this_update` is set back for slow clocks. No entry may be later than that.
@@ -195,6 +200,7 @@ impl IssuingCa {
             // Repeat the identifier in the CA's certificate, because an authority's PKI may have used another hash.
             key_identifier_method: info.subject_key_id.map_or(KeyIdMethod::Sha256, KeyIdMethod::PreSpecified),
         };
+
         let key = KeyAdapter::new(self.signer());
         let issuer = Issuer::from_ca_cert_der(&ca.der().into(), &key).map_err(|e| encoding(e, &key))?;
         let list = parameters.signed_by(&issuer).map_err(|e| encoding(e, &key))?;

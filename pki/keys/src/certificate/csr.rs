@@ -59,6 +59,7 @@ impl ProvenKey {
         if request.len() > MAX_CSR {
             return Err(CsrError::Size { length: request.len() });
         }
+
         let form = |reason: String| CsrError::Form { reason };
         let decoded;
         let der = if request.trim_ascii_start().starts_with(b"-----BEGIN") {
@@ -67,10 +68,12 @@ impl ProvenKey {
         } else {
             request
         };
+
         let (rest, csr) = X509CertificationRequest::from_der(der).map_err(|e| form(e.to_string()))?;
         if !rest.is_empty() {
             return Err(form(format!("{} extra bytes at the end", rest.len())));
         }
+
         let key = check_proof(&csr)?;
         if !may_ask_for_ca {
             refuse_ca_rights(&csr)?;

@@ -55,6 +55,7 @@ impl CertificateInfo {
     pub fn parse(der: &[u8]) -> Result<Self, CertificateError> {
         let certificate = x509::parse(der)?;
         let mut info = Self::without_names(&certificate);
+
         let names = certificate.subject_alternative_name().ok().flatten();
         for name in names.iter().flat_map(|san| &san.value.general_names) {
             match name {
@@ -64,6 +65,7 @@ impl CertificateInfo {
                 _ => {}
             }
         }
+
         // SPIFFE X509-SVID, 2 requires exactly one URI. With more, the identity would be ambiguous.
         if let [uri] = &info.uris[..] {
             info.spiffe_id = uri.parse().ok();
@@ -99,6 +101,7 @@ impl CertificateInfo {
             subject: certificate.subject().to_string(),
             issuer: certificate.issuer().to_string(),
         };
+
         for extension in certificate.extensions() {
             match extension.parsed_extension() {
                 ParsedExtension::SubjectKeyIdentifier(id) => info.subject_key_id = Some(id.0.to_vec()),

@@ -69,12 +69,14 @@ impl IssuingCa {
         if info.public_key.as_ref() != Some(signer.public_key()) {
             return Err(IssueError::OtherKey);
         }
+
         // A certificate from an authority's PKI may not contain a trust domain at all.
         if let Some(found) = info.trust_domain
             && found != trust_domain
         {
             return Err(IssueError::CaTrustDomain { found, wanted: trust_domain });
         }
+
         match signer.public_key().algorithm() {
             Algorithm::P384 => Ok(Self { trust_domain, certificate, signer, publication: None }),
             found => Err(IssueError::CaKey { found }),
@@ -119,6 +121,7 @@ impl IssuingCa {
         if id.trust_domain != self.trust_domain {
             return Err(IssueError::TrustDomain { asked: id.to_string(), own: self.trust_domain.clone() });
         }
+
         let name = match &id.subject {
             Subject::Node(node) => format!("node/{node}"),
             Subject::Agent(cluster) => format!("agent/{cluster}"),
@@ -138,6 +141,7 @@ impl IssuingCa {
             parameters.custom_extensions.push(publication.authority_info_access(&self.id()));
         }
         set_validity(&mut parameters, "leaf certificate", request.lifetime, MAX_LEAF, now)?;
+
         sign_below(parameters, request.key.public_key(), &self.signer, &self.certificate, "issuing CA", now)
     }
 

@@ -93,6 +93,7 @@ impl FromStr for Publication {
         let base = text.strip_suffix('/').unwrap_or(text);
         let rest = base.strip_prefix("http://").ok_or_else(error)?;
         let (authority, path) = rest.split_once('/').unwrap_or((rest, ""));
+
         // Only the unreserved characters of RFC 3986 are allowed. Parsers may interpret others differently.
         let plain = |c: char| c.is_ascii_alphanumeric() || "-._~".contains(c);
         let (host, port) = match authority.rsplit_once(':') {
@@ -107,6 +108,7 @@ impl FromStr for Publication {
         let port_fits = port.is_none_or(|port| port.parse::<u16>().is_ok_and(|port| port > 0));
         let whole = format!("/{path}");
         let path_fits = path.chars().all(|c| plain(c) || c == '/') && !whole.contains("//") && !path.contains("..");
+
         if base.len() <= MAX_BASE && host_fits && port_fits && path_fits {
             return Ok(Self { base: base.to_owned() });
         }

@@ -28,6 +28,7 @@ pub fn check_pointers(
         let message = "it contains neither a CRL distribution point nor the address of its CA's certificate".to_owned();
         return Ok(vec![issue(RULE, &info, message)]);
     }
+
     let list = |body: Vec<u8>| match RevocationList::from_der(body).map(|list| list.issuer().to_owned()) {
         Ok(issuer) if issuer == info.issuer => Ok(()),
         Ok(issuer) => Err(format!("the list belongs to {issuer}, not to {}", info.issuer)),
@@ -38,6 +39,7 @@ pub fn check_pointers(
         Ok(ca) => Err(format!("the certificate belongs to {}, not to {}", ca.subject, info.issuer)),
         Err(error) => Err(error.to_string()),
     };
+
     let tried = |url: &String, outcome: Result<(), String>| {
         outcome.err().map(|why| issue(RULE, &info, format!("unexpected content at {url}: {why}")))
     };

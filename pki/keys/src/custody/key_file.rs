@@ -146,6 +146,7 @@ impl KeyFile {
         let derived = passphrase.derive(parameters, salt).map_err(CreateError::failed(label))?;
         let mut nonce = [0; NONCE_LEN];
         SystemRandom::new().fill(&mut nonce).map_err(|_| CreateError::Seal { label })?;
+
         let header = Header {
             version: VERSION,
             label,
@@ -156,8 +157,10 @@ impl KeyFile {
             cipher: CIPHER.to_owned(),
             nonce: Fixed(nonce),
         };
+
         let scalar = key.scalar().map_err(CreateError::failed(label))?;
         let sealed = seal(&derived, &header, &scalar).ok_or(CreateError::Seal { label })?;
+
         let file = Self { path: path.to_owned(), header, sealed };
         files::create(path, &file.to_bytes(), files::SECRET).map_err(CreateError::failed(label))?;
         Ok(file)
@@ -171,10 +174,12 @@ impl KeyFile {
         if any.header.version != VERSION {
             return Err(ReadError::Version { path: path.to_owned(), version: any.header.version });
         }
+
         let content: Content = serde_json::from_slice(&bytes).map_err(|e| form(e.to_string()))?;
         if content.header.checksum(&content.sealed) != content.checksum {
             return Err(ReadError::Damaged { path: path.to_owned() });
         }
+
         if content.header.cipher != CIPHER {
             return Err(form(format!(
                 "it is sealed with {:?}, but this program supports only {CIPHER}",
@@ -189,6 +194,7 @@ impl KeyFile {
                 algorithm.as_str()
             )));
         }
+
         let sealed = decode_base64(&content.sealed).map_err(form)?;
         Ok(Self { path: path.to_owned(), header: content.header, sealed })
     }

@@ -147,6 +147,7 @@ impl PassphraseSource {
             }
             Self::Prompt => prompt(what, asking, around)?,
         };
+
         let unusable = |source| SourceError::Unusable { from: self.to_string(), source };
         let passphrase = Passphrase::from_line(bytes).map_err(unusable)?;
         if asking == Asking::New {

@@ -125,6 +125,7 @@ impl StoredKey {
     pub fn read(path: &Path) -> Result<Self, ReadError> {
         let bytes = files::read_secret(path, MAX_FILE)?;
         let form = |reason: String| ReadError::Form { path: path.to_owned(), reason };
+
         match serde_json::from_slice::<AnyForm>(&bytes) {
             Ok(AnyForm { token: Some(_), version: Some(version) }) if version != VERSION => {
                 Err(ReadError::Version { path: path.to_owned(), version })
@@ -159,6 +160,7 @@ impl StoredKey {
             other => other,
         };
         let key = key.map_err(CreateError::failed(label))?;
+
         let (uri, public_key) = (key.uri().clone(), key.public_key().clone());
         let content = Reference { version: VERSION, label, public_key: public_key.clone(), token: uri.to_string() };
         // Serialising strings and numbers cannot fail.

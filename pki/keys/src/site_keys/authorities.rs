@@ -52,6 +52,7 @@ pub(super) fn stored(dir: &Path) -> Result<Vec<StoredAuthority>, SiteKeysError> 
             _ => {}
         }
     }
+
     if keys.len() > MAX_CAS {
         let reason = format!(
             "it contains the keys of {} CAs; at most {MAX_CAS} are allowed, remove the retired ones",
@@ -59,6 +60,7 @@ pub(super) fn stored(dir: &Path) -> Result<Vec<StoredAuthority>, SiteKeysError> 
         );
         return Err(SiteKeysError::Content { path: dir.to_owned(), reason });
     }
+
     let read = |path: PathBuf| {
         let key = read_key(&path, KeyLabel::IssuingCa)?;
         let of_key = |c: &&Certificate| c.info().is_ok_and(|info| info.public_key.as_ref() == Some(key.public_key()));
@@ -102,6 +104,7 @@ pub(super) fn open(
 ) -> Result<(IssuingCa, Vec<IssuingCa>), SiteKeysError> {
     let all = stored(dir)?;
     let wanted = active(dir)?.or(all.first().map(|first| first.id));
+
     let (mut issues, mut others) = (None, Vec::new());
     for authority in all {
         if Some(authority.id) != wanted && !is_usable(dir, site, &authority)? {
@@ -115,6 +118,7 @@ pub(super) fn open(
             others.push(ca);
         }
     }
+
     let issues = issues.ok_or_else(|| SiteKeysError::Content {
         path: dir.join(ACTIVE),
         reason: "the key of this CA is missing; restore it, or name another CA".to_owned(),
@@ -162,6 +166,7 @@ impl SiteKeys {
     ) -> Result<StoredAuthority, SiteKeysError> {
         let site = read_site(dir)?;
         files::check_directory(dir)?;
+
         let new = dir.join(NEW_KEY);
         // An interrupted run may have left a key. No other file refers to it yet, so use it.
         let key = if new.exists() {
@@ -170,6 +175,7 @@ impl SiteKeys {
             make_key(&new, KeyLabel::IssuingCa, &site.trust_domain, access, kdf)?
         };
         let signer = key.unlock(access)?;
+
         let id = key_id(key.public_key());
         let path = dir.join(format!("ca-{}.key", short(&id)));
         let request = csr_for_ca(&signer, &site.trust_domain)?;
@@ -178,6 +184,7 @@ impl SiteKeys {
             let certificate = Self::sign_authority(dir, request.as_bytes(), access, validity, now)?;
             files::replace(&path.with_extension("pem"), certificate.pem().as_bytes(), files::PUBLIC)?;
         }
+
         rename(&new, &path)?;
         let found = stored(dir)?.into_iter().find(|authority| authority.id == id);
         found.ok_or(SiteKeysError::Missing {
@@ -213,6 +220,7 @@ impl SiteKeys {
         let SiteIdentity { trust_domain, anchor, .. } = read_site(dir)?;
         let all = Certificate::all_from_file(answer.as_ref()).map_err(AcceptError::Form)?;
         let stored = stored(dir)?;
+
         for authority in &stored {
             let ours = |c: &&Certificate| {
                 c.info().is_ok_and(|info| info.public_key.as_ref() == Some(authority.key.public_key()))
@@ -223,11 +231,13 @@ impl SiteKeys {
                 let reason = "the root of this site did not sign the certificate".to_owned();
                 return Err(SiteKeysError::Content { path, reason });
             }
+
             let issues = accept_ca(certificate, authority.key.public_key(), &trust_domain, now)?;
             check_own_name(&stored, certificate, &path)?;
             files::replace(&path, certificate.pem().as_bytes(), files::PUBLIC)?;
             return Ok((authority.id, issues));
         }
+
         let found = all.first().and_then(|c| c.info().ok()).map(|info| info.subject);
         let other = |subject| AcceptError::OtherKey { subject };
         let none = || {
@@ -275,6 +285,7 @@ impl SiteKeys {
     pub fn retire(&mut self, ids: &BTreeSet<KeyId>) -> Result<usize, SiteKeysError> {
         let active = self.ca.id();
         let mut count = 0;
+
         for authority in stored(&self.dir)?.into_iter().filter(|one| one.id != active && ids.contains(&one.id)) {
             let key = authority.key.path().to_owned();
             if key == self.dir.join(CA_KEY) {
@@ -293,6 +304,7 @@ impl SiteKeys {
             remove(&self.list_path(&authority.id))?;
             count += 1;
         }
+
         self.others.retain(|ca| !ids.contains(&ca.id()));
         Ok(count)
     }

@@ -133,6 +133,7 @@ impl SiteKeys {
         files::ensure_directory(dir)?;
         let publication = claim(dir, trust_domain, options)?;
         let mut init = Init { dir, trust_domain, access, options, publication, now, pieces: Vec::new() };
+
         let root = match options.anchor {
             Anchor::OwnRoot => Some(init.root()?),
             Anchor::AuthorityPki => None,
@@ -142,6 +143,7 @@ impl SiteKeys {
             Some(root) => init.ca_certificate(&root)?,
             None => init.ca_request()?,
         }
+
         init.key(Piece::NodeKey, KeyLabel::Node)?;
         init.key(Piece::SealingKey, KeyLabel::Sealing)?;
         Ok(InitReport { trust_domain: trust_domain.clone(), pieces: init.pieces })
@@ -161,6 +163,7 @@ fn claim(dir: &Path, trust_domain: &TrustDomain, options: &InitOptions) -> Resul
         // Serialising strings and numbers cannot fail.
         serde_json::to_vec_pretty(&site).unwrap_or_default()
     };
+
     let path = dir.join(SITE);
     match read_site(dir) {
         Err(SiteKeysError::Nothing { .. }) => {
@@ -218,6 +221,7 @@ impl Init<'_> {
             }
             self.done(piece, State::Made);
         }
+
         Ok(())
     }
 

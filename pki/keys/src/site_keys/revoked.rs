@@ -90,10 +90,12 @@ pub(super) fn add(path: &Path, new: Vec<Revocation>, now: OffsetDateTime) -> Res
             all.push(revocation);
         }
     }
+
     let added = all.len() - before;
     if added == 0 {
         return Ok(0);
     }
+
     all.retain(counts);
     if all.len() > MAX_REVOKED {
         let reason = format!(
@@ -102,6 +104,7 @@ pub(super) fn add(path: &Path, new: Vec<Revocation>, now: OffsetDateTime) -> Res
         );
         return Err(SiteKeysError::Content { path: path.to_owned(), reason });
     }
+
     // Serialising strings and numbers cannot fail.
     let bytes = serde_json::to_vec_pretty(&File { version: VERSION, revoked: all }).unwrap_or_default();
     files::replace(path, &bytes, files::PUBLIC)?;

@@ -90,8 +90,10 @@ impl SiteKeys {
                 `verbund keys rotate ca`";
             return Err(SiteKeysError::Missing { path: dir.join(ROOT_KEY), remedy });
         }
+
         let root_key = unlock(&dir.join(ROOT_KEY), KeyLabel::SiteRoot, present)?;
         let root = read_certificate(&dir.join(ROOT_CERTIFICATE), "keep the root's certificate next to its key")?;
+
         let path = dir.join(NEXT_KEY);
         let key = if path.exists() {
             read_key(&path, KeyLabel::SiteRoot)?
@@ -99,6 +101,7 @@ impl SiteKeys {
             make_key(&path, KeyLabel::SiteRoot, &site.trust_domain, next, kdf)?
         };
         let signer = key.unlock(next)?;
+
         let certificate = match self::next(dir)? {
             Some(made) => made,
             None => {
@@ -107,6 +110,7 @@ impl SiteKeys {
                 made
             }
         };
+
         let link = link_root(&root_key, &root, signer.public_key(), &site.trust_domain, now)?;
         write_link(dir, &link, &root)?;
         Ok(NextRoot { certificate, link })
@@ -119,6 +123,7 @@ impl SiteKeys {
         else {
             return Ok(false);
         };
+
         let path = dir.join(NEXT_CERTIFICATE);
         if let Some(there) = next(dir)? {
             if id_of(&path, &there)? == succession.anchor {
@@ -127,6 +132,7 @@ impl SiteKeys {
             let reason = "the federation uses another root; move this one and its key away".to_owned();
             return Err(SiteKeysError::Content { path, reason });
         }
+
         let content =
             |error: CertificateError| SiteKeysError::Content { path: path.clone(), reason: error.to_string() };
         for anchor in &site.anchors {
@@ -162,11 +168,13 @@ impl SiteKeys {
         if retired.contains(&id_of(&next_path, &next)?) {
             return Self::forget_next_root(dir);
         }
+
         let present = read_certificate(&present_path, "bring it back")?;
         let out = id_of(&present_path, &present)?;
         if !retired.contains(&out) {
             return Ok(false);
         }
+
         forget_below(dir, &present)?;
         let (old, new) = (dir.join(ROOT_KEY), dir.join(NEXT_KEY));
         if new.exists() {

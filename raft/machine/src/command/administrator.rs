@@ -40,6 +40,7 @@ impl CommandContext<'_> {
         if !standing.is_member() {
             return Err(gone(standing, label::<Organisation>(organisation)));
         }
+
         let owner = (organisation.clone(), user.clone());
         let Some(found) = self.state.find::<User>(&owner) else {
             return self.check_new_user(FIELD, organisation, user, key).map(|_| ());
@@ -48,6 +49,7 @@ impl CommandContext<'_> {
         if self.state.find::<RoleBinding>(&binding).is_some() {
             return self.check_new_key(FIELD, organisation, user, key).map(|_| ());
         }
+
         // Coordinators cannot give another key to a user who already has a name and other roles.
         let has_key = self.state.index.live_keys.get(&owner).is_some_and(|keys| keys.contains(&key_id(key)));
         let exists = || Refusal::AlreadyExists { what: label::<User>(&owner), version: found.version };

@@ -37,6 +37,7 @@ impl CommandContext<'_> {
         self.state.check_organisation(organisation)?;
         self.state.never_excluded_site(site)?;
         self.absent::<Site>(site)?;
+
         if expires <= self.now {
             return Err(invalid("expires", phrase::is_over(Phrase::Time(expires))));
         }
@@ -44,6 +45,7 @@ impl CommandContext<'_> {
         if expires > latest {
             return Err(invalid("expires", phrase::at_the_latest(Phrase::Time(latest))));
         }
+
         let id = self.fresh_author("key", key)?;
         self.put(RegisteredKey { id, key: key.clone(), owner: KeyOwner::Invitation, revoked: false });
         self.put(Invitation {
@@ -115,6 +117,7 @@ impl CommandContext<'_> {
         self.fresh_author("request.nodeKey", &request.node_key)?;
         check_key("request.sealingKey", &request.sealing_key, &[Algorithm::P384])?;
         self.state.never_excluded_key(&key_id(&request.sealing_key))?;
+
         let authority = self.check_certificates(request)?;
         for mark in &authority.marks {
             if let Mark::Key(key) = mark {
@@ -130,6 +133,7 @@ impl CommandContext<'_> {
                 return Err(conflict(what));
             }
         }
+
         Ok(authority)
     }
 
@@ -137,6 +141,7 @@ impl CommandContext<'_> {
         let field = "request.issuingCertificate";
         within(phrase::trust_anchors, request.anchors.len() as u64, MAX_ANCHORS)?;
         let issuing = self.certificate(field, &request.issuing_certificate)?;
+
         let mut marks = BTreeSet::from([Mark::Key(key_id(&issuing.key))]);
         let mut anchored = false;
         for der in &request.anchors {
@@ -148,6 +153,7 @@ impl CommandContext<'_> {
             anchored |= *der == request.issuing_certificate
                 || (anchor.path_len != Some(0) && is_issued_by(&request.issuing_certificate.0, &anchor, self.verifier));
         }
+
         if anchored {
             return Ok(Authority { issuing_key: issuing.key, marks });
         }
@@ -175,9 +181,11 @@ impl CommandContext<'_> {
             let by = refused.by.0.short();
             return Err(conflict(phrase::request_was_refused(by, &refused.reason)));
         }
+
         let mut admission = found.value.clone();
         self.keep_living(&mut admission.approvals);
         admission.approvals.insert(self.author.key);
+
         match self.count(*subject, &admission.approvals) {
             Count::Waiting(waiting) => {
                 self.put(admission);
@@ -212,10 +220,12 @@ impl CommandContext<'_> {
 
     fn admit(&mut self, request: &AdmissionRequest) -> Result<NodeId, Refusal> {
         let authority = self.check_request(request)?;
+
         let node = self.mint()?;
         for mark in authority.marks {
             self.state.tables.marks.put(mark, Marked(request.site.clone()));
         }
+
         self.put(Site {
             name: request.site.clone(),
             organisation: request.organisation.clone(),

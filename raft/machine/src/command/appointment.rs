@@ -42,6 +42,7 @@ impl CommandContext<'_> {
             return Err(invalid("signatures", phrase::no_site_signed()));
         }
         within(phrase::signatures, signatures.len() as u64, MAX_SITE_SIGNATURES)?;
+
         let binding = appointment_binding(&federation.id, federation.generation, coordinators);
         let hash = sha256(&binding);
         let found = self.state.find::<Appointment>(&hash).map(|found| (found.version, found.value.clone()));
@@ -52,6 +53,7 @@ impl CommandContext<'_> {
         if appointment.stopped {
             return Err(conflict(phrase::appointment_stopped()));
         }
+
         let before = appointment.sites.clone();
         for signature in signatures {
             let key = self.check_site_signature(&appointment, &binding, signature)?;
@@ -60,6 +62,7 @@ impl CommandContext<'_> {
         if let Some(version) = version.filter(|_| appointment.sites == before) {
             return Ok(Accepted::Unchanged { version });
         }
+
         // If support fell below two thirds in the meantime, for example by an exclusion, the notice starts again.
         if !self.state.is_wanted(&Appointment { sites: before, ..appointment.clone() }) {
             appointment.effective = None;
@@ -68,6 +71,7 @@ impl CommandContext<'_> {
         if have >= need {
             appointment.effective.get_or_insert(self.now.saturating_add(APPOINTMENT_NOTICE));
         }
+
         self.put(appointment);
         Ok(if have >= need { self.changed() } else { Accepted::Waiting { subject: hash, have, need } })
     }
@@ -108,6 +112,7 @@ impl CommandContext<'_> {
             let what = label::<Site>(name);
             return Err(conflict(phrase::signature_taken_back(what)));
         }
+
         let holds = |key: &verbund_model::PublicKey| {
             is_fixed_form(key.algorithm(), &signature.signature.0)
                 && self.verifier.verify(key, binding, &signature.signature.0)
@@ -115,6 +120,7 @@ impl CommandContext<'_> {
         let anchors = site.anchors.iter().filter_map(|anchor| CaCertificate::from_der(&anchor.0).ok());
         let key = anchors.map(|anchor| anchor.key).find(holds);
         let key = key.ok_or_else(|| invalid(&format!("signatures.{name}"), phrase::no_signature_of_site()))?;
+
         if !appointment.sites.contains_key(name) {
             let named = |one: &&crate::Held<Appointment>| {
                 one.value.sites.contains_key(name) || one.value.withdrawn.contains(name)

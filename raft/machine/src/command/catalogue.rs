@@ -25,6 +25,7 @@ impl CommandContext<'_> {
             schema_version,
             document: document.clone(),
         };
+
         match self.state.find::<CatalogueEntry>(name) {
             Some(old) if old.value == entry => return Ok(Accepted::Unchanged { version: old.version }),
             Some(old) if old.value.organisation != *organisation => {
@@ -38,6 +39,7 @@ impl CommandContext<'_> {
             }
         }
         let offer = self.state.checked_offer(&entry)?;
+
         self.keep_version(name, offer.as_ref().map(|offer| &offer.version));
         self.put(entry);
         self.forget_versions(name);

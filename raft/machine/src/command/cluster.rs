@@ -34,10 +34,12 @@ impl CommandContext<'_> {
     ) -> Decision {
         self.active_site(site)?;
         check_cluster(spec)?;
+
         let Some(found) = self.state.find::<Cluster>(name) else {
             let clusters = self.state.index.clusters.count(site);
             within(phrase::clusters_of_site, clusters + 1, MAX_CLUSTERS)?;
             let agent = self.fresh_author("agentKey", agent_key)?;
+
             self.register_agent(name, agent_key);
             let (site, spec) = (site.clone(), spec.clone());
             let standing = ClusterStanding::Active;
@@ -45,6 +47,7 @@ impl CommandContext<'_> {
             self.put(Cluster { name, site, spec, agent, standing, observation, incarnation });
             return Ok(self.changed());
         };
+
         if found.value.site != *site {
             return Err(conflict(phrase::cluster_of_another(name, &found.value.site)));
         }
@@ -53,10 +56,12 @@ impl CommandContext<'_> {
         if old.agent == agent && old.spec == *spec {
             return Ok(Accepted::Unchanged { version });
         }
+
         if old.agent != agent {
             self.fresh_author("agentKey", agent_key)?;
         }
         self.check_respecified(&old, spec)?;
+
         if old.agent != agent {
             self.revoke(&old.agent);
             self.register_agent(name, agent_key);
@@ -77,6 +82,7 @@ impl CommandContext<'_> {
         if copies == 0 {
             return Ok(());
         }
+
         let before = &old.spec;
         let kept = [
             ("spec.zone", before.zone == new.zone),
@@ -87,6 +93,7 @@ impl CommandContext<'_> {
             ("spec.labels", before.labels.iter().all(|(key, value)| new.labels.get(key) == Some(value))),
             ("spec.clusterKinds", before.cluster_kinds.is_subset(&new.cluster_kinds)),
         ];
+
         match kept.iter().find(|(_, kept)| !kept) {
             None => Ok(()),
             Some((field, _)) => Err(conflict(phrase::copies_rely_on(field, copies, label::<Cluster>(&old.name)))),
@@ -112,6 +119,7 @@ impl CommandContext<'_> {
             let what = label::<Cluster>(name);
             return Err(conflict(phrase::copies_lie_on(copies, what)));
         }
+
         if let Some(lease) = self.state.find::<Lease>(name).filter(|lease| lease.value.open) {
             let closed = Lease { open: false, ..lease.value.clone() };
             self.put(closed);
@@ -120,6 +128,7 @@ impl CommandContext<'_> {
             self.forget_evidence(&evidence);
         }
         self.resolve_incidents(name);
+
         self.revoke(&agent);
         self.delete::<ClusterAddresses>(name);
         self.delete::<Cluster>(name);

@@ -134,6 +134,7 @@ impl CommandContext<'_> {
             let n = keys.len();
             return Err(invalid(field, phrase::bad_threshold(threshold, n)));
         }
+
         let field = format!("{field}.keys");
         let present = &self.federation().coordinators.keys;
         for key in keys {
@@ -147,6 +148,7 @@ impl CommandContext<'_> {
                 return Err(Refusal::KeyLapsed { key: life.key, since: life.expires });
             }
         }
+
         keys.iter().try_for_each(|key| check_key(&field, key, &[Algorithm::P384]))
     }
 

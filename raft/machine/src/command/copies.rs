@@ -62,6 +62,7 @@ impl CommandContext<'_> {
         let Some(copy) = found.value.copies.iter().find(|copy| copy.cluster == *cluster) else {
             return Ok(Accepted::Unchanged { version: found.version });
         };
+
         let what = || phrase::copy_on_cluster(name, label::<Cluster>(cluster));
         if epoch < copy.epoch {
             return Ok(Accepted::Unchanged { version: found.version });
@@ -72,6 +73,7 @@ impl CommandContext<'_> {
         if copy.role != CopyRole::Stopping {
             return Err(conflict(phrase::not_stopping(what())));
         }
+
         let mut without = found.value.clone();
         without.copies.retain(|copy| copy.cluster != *cluster);
         self.release(without)?;

@@ -34,6 +34,7 @@ impl CommandContext<'_> {
         rises.map_err(|why| {
             invalid(&format!("action.setCryptoProfile.profile.{}", why.field()), Phrase::Text(why.to_string()))
         })?;
+
         let stragglers = self.state.stragglers(profile);
         let unnamed = stragglers.iter().filter(|straggler| !leave_behind.contains(&straggler.node));
         let unnamed: Vec<Whole> = unnamed
@@ -42,6 +43,7 @@ impl CommandContext<'_> {
                 Whole(phrase::straggler(straggler.node, &straggler.site, why.join("; ")))
             })
             .collect();
+
         if !unnamed.is_empty() {
             return Err(conflict(phrase::would_cut_off(Phrase::List(unnamed))));
         }

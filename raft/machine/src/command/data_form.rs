@@ -30,6 +30,7 @@ pub(super) fn check_data(spec: &WorkloadSpec, format: u32) -> Result<(), Refusal
     if spec.failover == FailoverAuthority::WithinRpo && (spec.data.is_none() || spec.rpo == 0) {
         return Err(invalid("spec.failover", phrase::within_rpo_needs_data()));
     }
+
     let Some(data) = &spec.data else { return Ok(()) };
     if spec.mode != (Mode::Exclusive { fence: FenceLevel::Data }) {
         return Err(invalid("spec.mode", phrase::data_needs_fence()));
@@ -38,11 +39,13 @@ pub(super) fn check_data(spec: &WorkloadSpec, format: u32) -> Result<(), Refusal
         return Err(invalid("spec.standby", phrase::data_needs_standby()));
     }
     form::number("spec.data.wait", data.wait.into(), 0, MAX_DATA_WAIT.into())?;
+
     let no_cluster = || form::wrong("spec.data.postgres", &data.postgres, phrase::name_of_database());
     let authority = data.authority().ok_or_else(no_cluster)?;
     if !spec.secrets.contains(&authority) {
         return Err(invalid("spec.secrets", phrase::data_needs_authority(authority)));
     }
+
     // A workload with secrets is created without manifests, and gets them after its secrets.
     let mut found = spec.manifests.is_empty();
     for (number, manifest) in spec.manifests.iter().enumerate() {
@@ -57,6 +60,7 @@ pub(super) fn check_data(spec: &WorkloadSpec, format: u32) -> Result<(), Refusal
             found = true;
         }
     }
+
     if found { Ok(()) } else { Err(no_cluster()) }
 }
 

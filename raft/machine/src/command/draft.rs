@@ -26,6 +26,7 @@ impl CommandContext<'_> {
         if !approvals.contains(&self.author.key) {
             return Err(invalid(FIELD, phrase::proposer_signs()));
         }
+
         let (void, waiting): (Vec<_>, Vec<_>) = self
             .state
             .proposals()
@@ -34,6 +35,7 @@ impl CommandContext<'_> {
             .partition(|one| self.is_void(one));
         let own = waiting.iter().filter(|one| proposer(one) == Some(self.author.key)).count() as u64;
         within(phrase::drafts_of_coordinator, own + 1, MAX_DRAFTS)?;
+
         // Void proposals are deleted: they are large, and directives that were issued are stored by themselves.
         let void: Vec<Hash> = void.into_iter().map(|one| one.hash).collect();
         let coordinator_set_version = self.federation().coordinators.version;

@@ -19,6 +19,7 @@ impl CommandContext<'_> {
             let (found, now) = (Phrase::Time(evidence.valid_until), Phrase::Time(self.now));
             return Err(invalid("evidence.validUntil", phrase::allowed_after(found, now)));
         }
+
         match self.state.find::<Evidence>(&evidence.name) {
             Some(old) if old.value == *evidence => return Ok(Accepted::Unchanged { version: old.version }),
             Some(old) if old.value.subject != evidence.subject => {
@@ -31,6 +32,7 @@ impl CommandContext<'_> {
             }
         }
         self.check_after_rejection(evidence)?;
+
         self.put(evidence.clone());
         Ok(self.changed())
     }

@@ -23,12 +23,14 @@ impl CommandContext<'_> {
     ) -> Decision {
         self.existing::<Workload>(workload)?;
         self.absent::<Exception>(name)?;
+
         form::subdomain("rule", rule)?;
         // Earlier formats accept any rule. An exception from a rule that allows none has no effect.
         if self.state.format() >= EXCEPTIONS_NEED_A_RULE && rule != GEOREDUNDANCY {
             return Err(invalid("rule", phrase::allowed_is(rule, GEOREDUNDANCY)));
         }
         form::text("reason", reason, true)?;
+
         let latest = self.now.saturating_add(MAX_EXCEPTION);
         if until <= self.now || until > latest {
             let (found, now, latest) = (Phrase::Time(until), Phrase::Time(self.now), Phrase::Time(latest));
@@ -36,6 +38,7 @@ impl CommandContext<'_> {
         }
         let count = self.state.index.exceptions.count(workload);
         within(phrase::exceptions_of_workload, count + 1, MAX_EXCEPTIONS)?;
+
         self.put(Exception {
             name: name.clone(),
             rule: rule.to_owned(),

@@ -40,6 +40,7 @@ impl CommandContext<'_> {
             suspension.sites.retain(|name| !reach.sites.contains(name));
             suspension.organisations.len() + suspension.sites.len() < before
         });
+
         for name in &reach.organisations {
             let Some(found) = self.state.find::<Organisation>(name).map(|found| found.value.clone()) else { continue };
             if changes(found.standing) {
@@ -52,11 +53,13 @@ impl CommandContext<'_> {
                 self.put(Site { standing, ..found });
             }
         }
+
         for node in &reach.nodes {
             if self.state.node(node).is_some_and(|node| node.value.standing == NodeStanding::Active) {
                 self.retire(*node);
             }
         }
+
         reach.keys.iter().for_each(|key| self.revoke(key));
         self.take_invitations_back(reach);
         self.take_offerings_down(reach);

@@ -50,13 +50,16 @@ impl CommandContext<'_> {
         if let Some(customer) = customer.filter(|customer| served != Some(*customer)) {
             return Err(conflict(phrase::not_customer(customer, workload)));
         }
+
         self.absent::<Incident>(name)?;
         given_name(name)?;
         form::text("reason", reason, true)?;
+
         let incidents = self.state.index.incidents.of(workload).into_iter();
         let incidents = incidents.filter_map(|name| self.state.find::<Incident>(&name)).map(|found| &found.value);
         let open = incidents.filter(|one| !one.resolved && is_reported(one)).count();
         within(phrase::reports_of_workload, open as u64 + 1, MAX_OPEN_REPORTS)?;
+
         let placement = self.state.find::<Placement>(workload).map(|found| &found.value);
         let serving = placement.and_then(|placement| {
             let serving = placement.copies.iter().find(|copy| copy.role != CopyRole::Standby);
@@ -65,6 +68,7 @@ impl CommandContext<'_> {
         let is_order = order.is_some();
         let nowhere = || ClusterName::new(NOWHERE).ok().filter(|_| is_order);
         let cluster = serving.cloned().or_else(nowhere).ok_or_else(|| conflict(phrase::runs_nowhere(workload)))?;
+
         let reason = self.state.kept(&IncidentReason::Reported { report: reason.to_owned() });
         if is_order {
             self.forget_incidents(workload);
@@ -83,6 +87,7 @@ impl CommandContext<'_> {
         observation: &Observation,
     ) {
         let said = |observation: &Observation| (observation.ready, observation.impairment.clone());
+
         if is_well(observation) {
             if !self.is_lost(cluster) {
                 self.resolve_incidents(cluster);
@@ -164,6 +169,7 @@ impl CommandContext<'_> {
     ) {
         let Some(workload) = self.state.find::<Workload>(name) else { return };
         let organisation = workload.value.organisation.clone();
+
         // Several clusters of one workload can have problems at the same time.
         let part = self.events.len();
         let Ok(ticket) = TicketName::new(format!("{INCIDENT}{}-{part}-{name}", self.index)) else { return };
@@ -245,10 +251,12 @@ impl CommandContext<'_> {
         // An automatic failover waits for a person only if rows may be missing.
         let asks = workload.spec.failover != FailoverAuthority::Manual && !workload.deleting;
         let decision = AwaitedDecision { since: self.now, rpo: workload.spec.rpo };
+
         let names = self.state.index.incidents.of(name);
         let found = names.into_iter().filter_map(|name| self.state.find::<Incident>(&name));
         let open: Vec<Incident> =
             found.map(|found| &found.value).filter(|one| !one.resolved && !is_reported(one)).cloned().collect();
+
         if asks && placement.waiting == Some(Waiting::Person) {
             self.await_decision(&placement, &open, decision);
         } else {

@@ -21,6 +21,7 @@ impl CommandContext<'_> {
         if self.state.find::<Presence>(&site).is_some_and(|presence| presence.value.lost) {
             return Err(conflict(phrase::site_was_lost(site)));
         }
+
         let last = self.state.find::<Lease>(name).map(|found| found.value.clone());
         let number = last.as_ref().map_or(0, |lease| lease.generation);
         if number.checked_add(1) != Some(generation) {
@@ -28,6 +29,7 @@ impl CommandContext<'_> {
             return Err(conflict(phrase::not_next_generation(generation, what, number)));
         }
         let in_place = self.check_cause(name, last.as_ref(), refusal)?;
+
         self.put(Lease { cluster: name.clone(), generation, open: true, opened_at: self.index });
         if in_place {
             self.carry_over(name, number, generation);

@@ -88,6 +88,7 @@ impl CommandContext<'_> {
                 return Err(conflict(phrase::not_leaving(label::<Site>(name))));
             }
         }
+
         for cluster in clusters {
             let copies = self.state.index.copies.count(cluster);
             if copies > 0 {
@@ -95,6 +96,7 @@ impl CommandContext<'_> {
                 return Err(conflict(phrase::copies_left_on(copies, what)));
             }
         }
+
         let voters = self.state.membership().0.voters();
         let votes =
             |node: &verbund_model::NodeId| self.state.node(node).is_some_and(|node| sites.contains(&node.value.site));

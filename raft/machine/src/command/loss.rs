@@ -23,6 +23,7 @@ use crate::limits::LOSS_NOTICE;
 impl CommandContext<'_> {
     pub(crate) fn declare_lost(&mut self, keys: &BTreeSet<KeyId>, site: Option<&SiteName>) -> Decision {
         self.check_lost_keys(keys)?;
+
         let mut changes = Vec::new();
         for key in keys {
             let found = self.state.tables.losses.get(key);
@@ -38,9 +39,11 @@ impl CommandContext<'_> {
                 changes.push((*key, loss));
             }
         }
+
         if changes.is_empty() {
             return Ok(Accepted::Unchanged { version: self.state.federation().version });
         }
+
         for (key, loss) in changes {
             self.state.tables.losses.put(key, loss);
         }
@@ -56,12 +59,14 @@ impl CommandContext<'_> {
         if keys.contains(&self.author.key) {
             return wrong(phrase::own_key_is_there());
         }
+
         let coordinators = &self.federation().coordinators;
         let living: BTreeSet<KeyId> =
             coordinators.keys.iter().map(key_id).filter(|key| self.state.may_decide(key, self.now)).collect();
         if let Some(other) = keys.difference(&living).next() {
             return wrong(phrase::key_of_nobody(other));
         }
+
         let lapses = |key: &KeyId| self.state.tables.losses.get(key).is_some_and(|loss| loss.lapses.is_some());
         let left = living.iter().filter(|key| !keys.contains(key) && !lapses(key)).count();
         if left >= coordinators.threshold as usize {

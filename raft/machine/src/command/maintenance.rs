@@ -49,6 +49,7 @@ pub(super) fn check_maintenance(field: &str, maintenance: &Maintenance) -> Resul
             return Err(invalid(&format!("{at}.from"), phrase::bad_window(window.from, window.to)));
         }
     }
+
     within(|| phrase::number_of(format!("{field}.freezes")), maintenance.freezes.len() as u64, MAX_FREEZES)?;
     for (at, freeze) in maintenance.freezes.iter().enumerate() {
         let at = format!("{field}.freezes[{at}]");
@@ -57,6 +58,7 @@ pub(super) fn check_maintenance(field: &str, maintenance: &Maintenance) -> Resul
         }
         form::text(&format!("{at}.reason"), &freeze.reason, true)?;
     }
+
     Ok(())
 }
 

@@ -66,11 +66,13 @@ impl Allowed<'_> {
                 invalid(&format!("{field}.{name}"), reason)
             })
         };
+
         let api_version = text("/apiVersion", "apiVersion")?;
         let (group, version) = api_version.rsplit_once('/').unwrap_or(("", api_version));
         let kind = text("/kind", "kind")?;
         let named = ApiKind { group: group.to_owned(), version: version.to_owned(), kind: kind.to_owned() };
         form::api_kind(field, &named)?;
+
         let name = text("/metadata/name", "metadata.name")?;
         if name.is_empty() || name.len() > 253 || name.contains('/') || name.chars().any(char::is_control) {
             return Err(invalid(&format!("{field}.metadata.name"), phrase::no_object_name()));
@@ -78,6 +80,7 @@ impl Allowed<'_> {
         if group.is_empty() && kind == "Secret" && self.secrets.iter().any(|secret| secret.as_str() == name) {
             return Err(invalid(&format!("{field}.metadata.name"), phrase::sealed_as_manifest(name)));
         }
+
         let own = self.workload.as_str();
         let namespace = &value["metadata"]["namespace"];
         if !namespace.is_null() && namespace != own {
@@ -86,6 +89,7 @@ impl Allowed<'_> {
         if group.is_empty() && kind == "Namespace" && name != own {
             return Err(invalid(&format!("{field}.metadata.name"), phrase::makes_other_namespace(own)));
         }
+
         pods(field, kind, value, self.guarded)
     }
 }
@@ -93,6 +97,7 @@ impl Allowed<'_> {
 fn pods(field: &str, kind: &str, value: &Value, guarded: bool) -> Result<(), Refusal> {
     let Some((_, path)) = PODS.iter().find(|(name, _)| *name == kind) else { return Ok(()) };
     let Some(pod) = value.pointer(&format!("/{}", path.replace('.', "/"))) else { return Ok(()) };
+
     let at = |part: &str| format!("{field}.{path}.{part}");
     if let Some(flag) = HOST.into_iter().find(|flag| is_set(&pod[*flag])) {
         return Err(invalid(&at(flag), phrase::shares_node()));
@@ -110,6 +115,7 @@ fn pods(field: &str, kind: &str, value: &Value, guarded: bool) -> Result<(), Ref
             }
         }
     }
+
     if guarded { unguarded(pod, &at) } else { Ok(()) }
 }
 

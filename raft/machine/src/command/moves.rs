@@ -17,15 +17,18 @@ impl CommandContext<'_> {
         if let Some(cluster) = serving.filter(|_| !accept_loss) {
             return Err(conflict(phrase::loss_not_accepted(cluster)));
         }
+
         if accept_loss && self.stop_waiting_for_rows(name, to) {
             return Ok(self.changed());
         }
+
         let ticket = self.automatic_change(&workload, Purpose::Failover)?;
         let plan = self.plan_on(&self.state.index.inventory, name, Cause::Failover, to.cloned(), &ticket)?;
         let accepted = self.accept_loss(&plan.placement, accept_loss)?;
         if !self.put_plan(plan, ticket) && accepted.is_none() {
             return Err(conflict(phrase::nothing_moves(name)));
         }
+
         if let Some(replication) = accepted {
             self.put(replication);
         }

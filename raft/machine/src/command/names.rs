@@ -78,11 +78,13 @@ impl State {
     pub(super) fn check_names(&self, workload: &Workload) -> Result<(), Refusal> {
         let names = &workload.spec.names;
         within(|| phrase::number_of("spec.names"), names.len() as u64, MAX_NAMES)?;
+
         for (number, name) in names.iter().enumerate() {
             form::number(&format!("spec.names[{number}].ttl"), name.ttl.into(), 1, MAX_TTL.into())?;
             let (host, organisation) = (&name.host, &workload.organisation);
             let owner = self.index.hosts.get(host).filter(|owner| **owner != workload.name);
             let twice = names[..number].iter().any(|earlier| earlier.host == *host);
+
             let problem = match (self.zone_of(host), owner.or(twice.then_some(&workload.name))) {
                 (None, _) => phrase::name_without_zone(host),
                 (Some(zone), _) if !zone.organisations.contains(organisation) => {

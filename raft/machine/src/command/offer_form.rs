@@ -21,6 +21,7 @@ pub(super) fn check(offer: &Offer) -> Result<(), Refusal> {
     if offer.export_formats.is_empty() {
         return Err(invalid("document.exportFormats", phrase::needs_export_format()));
     }
+
     let last = offer.orderable_until.unwrap_or(offer.orderable_from);
     for (field, found, least) in [
         ("document.orderableUntil", last, offer.orderable_from),
@@ -30,10 +31,12 @@ pub(super) fn check(offer: &Offer) -> Result<(), Refusal> {
             return Err(invalid(field, phrase::date_too_early(found, least)));
         }
     }
+
     between("document.service.availability", offer.service.availability, 100)?;
     form::number("document.terms.minimumMonths", offer.terms.minimum_months.into(), 0, 120)?;
     form::number("document.terms.noticeDays", offer.terms.notice_days.into(), 0, 3_660)?;
     form::number("document.terms.retentionDays", offer.terms.retention_days.into(), 0, 3_660)?;
+
     within(|| phrase::number_of("document.plans"), offer.plans.len() as u64, MAX_PLANS)?;
     for (field, is_empty) in
         [("document.plans", offer.plans.is_empty()), ("document.promises.networks", offer.promises.networks.is_empty())]
@@ -62,6 +65,7 @@ fn check_texts(offer: &Offer) -> Result<(), Refusal> {
     if !["https://", "http://"].iter().any(|scheme| offer.documentation.starts_with(scheme)) {
         return Err(form::wrong("document.documentation", &offer.documentation, phrase::web_address()));
     }
+
     for (field, all) in [
         ("document.references", &offer.references),
         ("document.includes", &offer.includes),
@@ -137,11 +141,13 @@ impl State {
             }
             super::order::check_promises(&entry.name, offer, workload)?;
         }
+
         const FIELD: &str = "document.dependsOn";
         let below = |chain: &str, of: &Offer| -> Vec<(CatalogueName, String)> {
             of.depends_on.iter().map(|name| (name.clone(), format!("{chain} → {name}"))).collect()
         };
         let (mut open, mut seen) = (VecDeque::from(below(entry.name.as_str(), offer)), BTreeSet::new());
+
         while let Some((name, chain)) = open.pop_front() {
             if name == entry.name {
                 return Err(invalid(FIELD, phrase::dependency_circular(chain)));

@@ -34,15 +34,18 @@ impl CommandContext<'_> {
         if *step == (OrderStep::End {}) && self.stop_orphaned_workload(name)? {
             return Ok(self.changed());
         }
+
         let found = self.existing::<ServiceOrder>(name)?;
         let (version, order) = (found.version, found.value.clone());
         if let OrderStep::Usage { unit, quantity, month } = step {
             return self.report_usage(&order, unit, *quantity, *month);
         }
+
         let next = self.after(&order, step)?;
         if next == order {
             return Ok(Accepted::Unchanged { version });
         }
+
         if next.consent != order.consent && self.state.workload(name).is_some() {
             self.put(Consent { customer: next.customer.clone(), workload: name.clone(), sites: next.consent.clone() });
         }
@@ -184,6 +187,7 @@ impl CommandContext<'_> {
             within(phrase::orders_of_organisation, self.state.index.counts_of(customer).orders + 1, MAX_ORDERS)?;
         }
         self.absent::<Workload>(name)?;
+
         let (provider, offer) = self.orderable(entry, version)?;
         // The volumes of a deleted workload stay. Only those of this order's earlier attempt are known to be cleared.
         if self.state.last_owner(name).is_some_and(|owner| owner != provider || self.state.order(name).is_none()) {
@@ -192,6 +196,7 @@ impl CommandContext<'_> {
         let state =
             if approval(&offer, plan)? == Approval::Manual { OrderState::Waiting } else { OrderState::Providing };
         self.check_sealed_part("request", request, [customer, provider])?;
+
         Ok(ServiceOrder {
             name: name.clone(),
             customer: customer.clone(),
@@ -240,6 +245,7 @@ impl CommandContext<'_> {
         request: &SealedPart,
     ) -> Result<WantedChange, Refusal> {
         self.state.check_organisation(&order.provider)?;
+
         let offer = match self.state.offer(&order.entry, version).filter(|_| *version == order.version) {
             Some(offer) => offer,
             None => match self.orderable(&order.entry, version)? {
@@ -249,6 +255,7 @@ impl CommandContext<'_> {
         };
         let approved = approval(&offer, plan)? == Approval::Automatic;
         self.check_sealed_part("request", request, [&order.customer, &order.provider])?;
+
         Ok(WantedChange {
             version: version.clone(),
             plan: plan.clone(),

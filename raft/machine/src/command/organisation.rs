@@ -32,6 +32,7 @@ impl CommandContext<'_> {
             self.check_parent(parent, roles)?;
         }
         self.fresh_author("administratorKey", administrator_key)?;
+
         self.put(Organisation {
             name: name.clone(),
             display_name: display_name.to_owned(),
@@ -74,12 +75,15 @@ impl CommandContext<'_> {
         let (version, organisation) = (found.version, found.value.clone());
         let display_name = display_name.filter(|new| **new != organisation.display_name);
         display_name.map_or(Ok(()), check_display_name)?;
+
         let before = self.state.find::<Contact>(name).map_or("", |found| &found.value.contact);
         let contact = contact.filter(|new| *new != before);
         contact.filter(|new| !new.is_empty()).map_or(Ok(()), |new| form::line("contact", new))?;
+
         if display_name.is_none() && contact.is_none() {
             return Ok(Accepted::Unchanged { version });
         }
+
         match contact {
             Some("") => self.delete::<Contact>(name),
             Some(contact) => self.put(Contact { organisation: name.clone(), contact: contact.to_owned() }),
@@ -118,6 +122,7 @@ impl CommandContext<'_> {
         let name = &organisation.name;
         let format = self.state.format();
         let goes = |role: UserRole| can_give(&organisation.roles, role, format) && !can_give(roles, role, format);
+
         let below = |one: &&crate::Held<Organisation>| {
             one.value.parent.as_ref() == Some(name)
                 && one.value.standing.is_member()
@@ -126,12 +131,14 @@ impl CommandContext<'_> {
         if let Some(below) = self.state.organisations().find(below) {
             return Err(conflict(phrase::role_needed_below(&below.value.name)));
         }
+
         let bound = self.state.role_bindings().map(|binding| &binding.value);
         let mut bound = bound.filter(|binding| binding.organisation == *name && goes(binding.role));
         if let Some(binding) = bound.next() {
             let role = binding.role.as_str();
             return Err(conflict(phrase::role_is_bound(name, &binding.user, role)));
         }
+
         let counts = self.state.index.counts_of(name);
         let site = self.state.sites().find(|site| site.value.organisation == *name && site.value.standing.is_member());
         let rests = [

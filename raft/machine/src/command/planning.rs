@@ -99,6 +99,7 @@ impl CommandContext<'_> {
         if !plan.changed {
             return false;
         }
+
         let mut placement = plan.placement;
         let before = self.state.find::<Placement>(&placement.workload).map(|found| &found.value);
         match before.filter(|before| before.copies == placement.copies) {
@@ -112,6 +113,7 @@ impl CommandContext<'_> {
             }
             None => self.put_ticket(ticket),
         }
+
         let workload = placement.workload.clone();
         self.put(placement);
         self.forget_changes(&workload);
@@ -187,5 +189,6 @@ fn refused_move(workload: &WorkloadName, refused: &Refused) -> Refusal {
         Refused::LacksData { cluster } => phrase::lacks_data(cluster, workload),
         Refused::NoTarget => phrase::no_target(workload),
     };
+
     conflict(what)
 }

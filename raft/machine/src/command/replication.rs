@@ -152,9 +152,11 @@ impl CommandContext<'_> {
             }
             replication.epoch = active.epoch;
         }
+
         if replication.loss_accepted != placement.target {
             replication.loss_accepted = None;
         }
+
         let standbys = placement.copies.iter().filter(|copy| copy.role == CopyRole::Standby);
         let standbys = standbys.map(|copy| &copy.cluster).filter(|cluster| **cluster != replication.primary);
         let standby = standbys.min_by_key(|cluster| Some(*cluster) != replication.standby.as_ref()).cloned();
@@ -165,6 +167,7 @@ impl CommandContext<'_> {
             self.set_state(replication, ReplicaState::Detached);
             (replication.standby, replication.round) = (standby, self.index);
         }
+
         let is_placed = |cluster: &ClusterName| placement.copies.iter().any(|copy| copy.cluster == *cluster);
         replication.copies.retain(|cluster, copy| copy.complete_until.is_some() || is_placed(cluster));
     }

@@ -18,6 +18,7 @@ impl CommandContext<'_> {
         let version = found.version;
         self.active_site(name)?;
         let site = found.value.clone();
+
         let changed = match step {
             AuthorityStep::Prepare { certificate, proof } => self.prepare(site, certificate, proof)?,
             AuthorityStep::Activate { key } => {
@@ -29,6 +30,7 @@ impl CommandContext<'_> {
             AuthorityStep::Withdraw { key } => take_out(site, key, AuthorityPhase::Prepared)?,
             AuthorityStep::DropRoot { key } => drop_root(site, key)?,
         };
+
         let Some(site) = changed else { return Ok(Accepted::Unchanged { version }) };
         self.put(site);
         Ok(self.changed())
@@ -40,6 +42,7 @@ impl CommandContext<'_> {
         check_key(FIELD, &ca.key, &[Algorithm::P384])?;
         let id = key_id(&ca.key);
         self.state.never_excluded_key(&id)?;
+
         if find(&site, &id).is_some_and(|known| known.phase == AuthorityPhase::Prepared) {
             return Ok(None);
         }
@@ -48,6 +51,7 @@ impl CommandContext<'_> {
         }
         self.check_new_ca(&id)?;
         check_room(&site)?;
+
         let Some(root) = self.root_above(&site, certificate) else {
             return Err(invalid(FIELD, phrase::not_the_sites_root()));
         };
@@ -57,8 +61,10 @@ impl CommandContext<'_> {
             }
             succession.authorities.insert(id);
         }
+
         let binding = authority_binding(&self.federation().id, &site.name, certificate);
         self.check_proof(phrase::new_issuing_ca(), &ca.key, &binding, proof)?;
+
         self.state.tables.marks.put(Mark::Key(id), Marked(site.name.clone()));
         site.authorities.push(SiteAuthority { key: ca.key, phase: AuthorityPhase::Prepared });
         Ok(Some(site))

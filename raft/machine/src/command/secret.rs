@@ -30,6 +30,7 @@ impl CommandContext<'_> {
         let organisation = self.living(workload)?.organisation.clone();
         let key = (workload.clone(), name.clone());
         let old = self.state.find::<SealedSecret>(&key).map(|found| &found.value);
+
         let last = old.map_or(0, |old| old.sealed.revision);
         if sealed.revision != last + 1 {
             return Err(invalid("sealed.revision", phrase::not_next_revision(sealed.revision, last + 1)));
@@ -41,15 +42,18 @@ impl CommandContext<'_> {
             let count = self.state.index.secrets.count(workload);
             within(phrase::secrets_of_workload, count + 1, MAX_SECRETS)?;
         }
+
         check_sealed(sealed)?;
         self.state.check_recipients("sealed.recipients", &sealed.recipients)?;
         self.state.check_room(workload, name, sealed)?;
+
         let same = old.filter(|_| same_values);
         let values_since = same.map_or(sealed.revision, |old| old.values_since);
         let before = same.map(|old| old.exposed.clone()).unwrap_or_default();
         // After a handover, the former owner knows the values until they are replaced.
         let organisation = same.map_or(organisation, |old| old.organisation.clone());
         let exposed = before.into_iter().chain(sealed.recipients.keys().cloned()).collect();
+
         self.put(SealedSecret {
             workload: workload.clone(),
             name: name.clone(),
@@ -75,6 +79,7 @@ impl CommandContext<'_> {
         let key = (workload.clone(), name.clone());
         let found = self.existing::<SealedSecret>(&key)?;
         let (version, mut secret) = (found.version, found.value.clone());
+
         let what = label::<SealedSecret>(&key);
         if !secret.delegated {
             return Err(conflict(phrase::sealed_by_operator(what)));
@@ -87,6 +92,7 @@ impl CommandContext<'_> {
             return Err(conflict(phrase::other_revision(what, found, revision)));
         }
         self.state.check_recipients("recipients", recipients)?;
+
         for (site, recipient) in recipients {
             if secret.sealed.recipients.get(site).is_some_and(|old| old.key == recipient.key) {
                 continue;
@@ -94,11 +100,13 @@ impl CommandContext<'_> {
             secret.sealed.recipients.insert(site.clone(), recipient.clone());
             secret.exposed.insert(site.clone());
         }
+
         if secret == self.existing::<SealedSecret>(&key)?.value {
             return Ok(Accepted::Unchanged { version });
         }
         within(phrase::recipients, secret.sealed.recipients.len() as u64, MAX_RECIPIENTS)?;
         self.state.check_room(workload, name, &secret.sealed)?;
+
         self.put(secret);
         Ok(self.changed())
     }
@@ -153,11 +161,13 @@ impl State {
         if recipients.is_empty() {
             return Err(invalid(field, phrase::at_least_one()));
         }
+
         for (name, recipient) in recipients {
             let site = self.find::<Site>(name).ok_or_else(|| Refusal::NotFound { what: label::<Site>(name) })?;
             if !site.value.standing.is_member() || self.is_excluded_site(name) {
                 return Err(Refusal::Excluded { what: label::<Site>(name) });
             }
+
             let at = |part: &str| format!("{field}.{name}.{part}");
             if recipient.key != site.value.sealing_key {
                 return Err(invalid(&at("key"), phrase::other_sealing_key()));

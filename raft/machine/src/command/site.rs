@@ -64,10 +64,12 @@ impl CommandContext<'_> {
         check_addresses("addresses", addresses)?;
         let nodes = self.state.active_nodes().filter(|(node, _)| node.value.site == *site).count() as u64;
         within(phrase::nodes_of_site, nodes + 1, MAX_NODES)?;
+
         let id = self.fresh_author("key", key)?;
         let binding = node_binding(&self.federation().id, site, key);
         self.check_proof(phrase::issuing_ca(), &issuing_key, &binding, issuing_proof)?;
         self.check_proof(phrase::node_key(), key, &binding, node_proof)?;
+
         let node = self.mint()?;
         self.put_node(node, site, id, key, addresses);
         Ok(Accepted::Admitted { node })

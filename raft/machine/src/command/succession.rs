@@ -95,11 +95,13 @@ impl CommandContext<'_> {
         let (Some(found), Ok(anchor)) = (self.state.find::<Site>(name), CaCertificate::from_der(&certificate.0)) else {
             return;
         };
+
         let mut site = found.value.clone();
         let id = key_id(&anchor.key);
         for mark in [Mark::Key(id), Mark::Subject(sha256(&anchor.subject))] {
             self.state.tables.marks.put(mark, Marked(name.clone()));
         }
+
         let awaited = self.state.active_nodes().map(|(node, _)| node.value.id).collect();
         let mut succession = Succession { anchor: id, link: None, awaited, authorities: BTreeSet::new() };
         match voucher {
@@ -110,6 +112,7 @@ impl CommandContext<'_> {
                 site.authorities.push(SiteAuthority { key: anchor.key, phase: AuthorityPhase::Prepared });
             }
         }
+
         site.anchors.push(certificate);
         site.succession = Some(succession);
         self.put(site);
@@ -172,6 +175,7 @@ pub(super) fn drop_root(mut site: Site, key: &KeyId) -> Result<Option<Site>, Ref
     if !anchors.map(|anchor| key_id(&anchor.key)).any(|anchor| anchor == *key) {
         return Err(Refusal::NotFound { what: phrase::anchor_of_site(key, label::<Site>(&site.name)) });
     }
+
     let Some(succession) = &site.succession else {
         return Err(conflict(phrase::no_other_anchor()));
     };
@@ -182,6 +186,7 @@ pub(super) fn drop_root(mut site: Site, key: &KeyId) -> Result<Option<Site>, Ref
         return Err(conflict(phrase::ca_below_root()));
     }
     within(phrase::retired_cas_of_site, site.retired.len() as u64 + 1, MAX_RETIRED)?;
+
     retire(&mut site, key);
     Ok(Some(site))
 }

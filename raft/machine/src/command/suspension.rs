@@ -35,12 +35,14 @@ impl Written for Suspension {
             let (found, now) = (Phrase::Time(until), Phrase::Time(context.now));
             return Err(invalid("until", phrase::allowed_after(found, now)));
         }
+
         for name in self.organisations.iter().filter(|name| before.is_none_or(|it| !it.organisations.contains(*name))) {
             let standing = context.existing::<Organisation>(name)?.value.standing;
             let named = context.is_suspended_by(|suspension| suspension.organisations.contains(name));
             check_can_suspend(standing, named, label::<Organisation>(name))?;
             context.may_suspend(name)?;
         }
+
         for name in self.sites.iter().filter(|name| before.is_none_or(|it| !it.sites.contains(*name))) {
             let standing = context.existing::<Site>(name)?.value.standing;
             let named = context.is_suspended_by(|suspension| suspension.sites.contains(name));

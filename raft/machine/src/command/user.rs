@@ -100,6 +100,7 @@ impl CommandContext<'_> {
             let name = role.as_str();
             return Err(invalid("role", phrase::cannot_give_role(organisation, name)));
         }
+
         within(phrase::sites, sites.len() as u64, MAX_BOUND_SITES)?;
         if role == UserRole::Administrator && !sites.is_empty() {
             return Err(invalid("sites", phrase::administrator_of_all()));
@@ -109,12 +110,14 @@ impl CommandContext<'_> {
                 return Err(invalid("sites", phrase::site_of_another(name, organisation)));
             }
         }
+
         let binding =
             RoleBinding { organisation: organisation.clone(), user: user.clone(), role, sites: sites.clone() };
         let old = self.state.find::<RoleBinding>(&(organisation.clone(), user.clone(), role));
         if let Some(old) = old.filter(|old| old.value == binding) {
             return Ok(Accepted::Unchanged { version: old.version });
         }
+
         self.put(binding);
         Ok(self.changed())
     }

@@ -188,9 +188,11 @@ impl CommandContext<'_> {
             let (workload, cause) = (name.clone(), cause.clone());
             moves.push((Request { workload, cause, now: self.now, target: None, change, held }, ticket));
         }
+
         let requests: Vec<Request> = moves.iter().map(|(request, _)| request.clone()).collect();
         let mut inventory = self.state.index.inventory.clone();
         let plans = plan_batch(&inventory, &requests);
+
         for (plan, (_, ticket)) in plans.into_iter().zip(moves) {
             // If the checker rejects a plan, the workload stays as it is. `Replan` returns the reason.
             if plan.changed && check(&inventory, &plan.placement, self.now).is_ok() {

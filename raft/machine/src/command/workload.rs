@@ -30,10 +30,12 @@ impl CommandContext<'_> {
         if let Some(old) = old.filter(|old| old.value == workload) {
             return Ok(Accepted::Unchanged { version: old.version });
         }
+
         let new_customer = old.is_some_and(|old| old.value.customer != workload.customer);
         let new_database = old.is_some_and(|old| database(&old.value) != database(&workload));
         let ticket = self.planned_change(&workload, Purpose::Apply, emergency)?;
         let plan = self.state.plan_applied(&workload, self.now, ticket.name.clone())?;
+
         if let Some(expected) = expect {
             let found = plan_hash(&plan.placement);
             if found != expected {
@@ -45,6 +47,7 @@ impl CommandContext<'_> {
         if let Some(not_now) = closed.filter(|_| emergency.is_none()) {
             return Err(not_now);
         }
+
         if new_customer {
             self.delete::<Consent>(name);
         }
@@ -52,6 +55,7 @@ impl CommandContext<'_> {
             self.delete_replication(name);
         }
         self.state.ordered_consent(name).into_iter().for_each(|consent| self.put(consent));
+
         self.put(workload);
         self.put_ticket(ticket);
         if plan.changed {
@@ -87,6 +91,7 @@ impl CommandContext<'_> {
         let Some(workload) = self.state.find::<Workload>(name).filter(|workload| workload.value.deleting) else {
             return;
         };
+
         let owner = LastOwner(workload.value.organisation.clone());
         if let Some(placement) = self.state.find::<Placement>(name).map(|found| &found.value) {
             if !placement.copies.is_empty() {
@@ -96,6 +101,7 @@ impl CommandContext<'_> {
             self.state.tables.last_epochs.put(name.clone(), LastEpoch(epoch));
             self.delete::<Placement>(name);
         }
+
         self.delete::<Consent>(name);
         for exception in self.state.index.exceptions.of(name) {
             self.delete::<Exception>(&exception);
@@ -112,6 +118,7 @@ impl CommandContext<'_> {
         for change in self.state.index.changes.of(name) {
             self.delete::<ChangeTicket>(&change);
         }
+
         self.delete::<Workload>(name);
         if self.state.format() >= LAST_OWNERS {
             self.state.tables.last_owners.put(name.clone(), owner);
@@ -145,6 +152,7 @@ impl State {
                 within(phrase::workloads_of_organisation, count + 1, MAX_WORKLOADS)?;
             }
         }
+
         if let Some(customer) = &workload.customer
             && self.find::<Organisation>(customer).is_none()
         {
@@ -178,12 +186,14 @@ impl State {
     pub(crate) fn inventory_with(&self, workload: &Workload, change: &TicketName) -> Inventory {
         let mut inventory: Inventory = self.index.inventory.clone();
         let old = self.find::<Workload>(&workload.name);
+
         if old.is_some_and(|old| old.value.customer != workload.customer) {
             inventory.remove_consent(&workload.name);
         }
         if old.is_some_and(|old| database(&old.value) != database(workload)) {
             inventory.remove_replication(&workload.name);
         }
+
         inventory.put_workload(workload);
         self.ordered_consent(&workload.name).iter().for_each(|consent| inventory.put_consent(consent));
         if let Some(epoch) = self.last_epoch(&workload.name)

@@ -19,6 +19,7 @@ impl State {
         self.check_requirements(&spec.requirements)?;
         check_maintenance("spec.maintenance", &spec.maintenance)?;
         form::number("spec.stopBudget", spec.stop_budget.into(), 1, MAX_STOP_BUDGET.into())?;
+
         match &spec.mode {
             Mode::Parallel { copies } => {
                 form::number("spec.mode.parallel.copies", (*copies).into(), 1, MAX_COPIES.into())?;
@@ -28,6 +29,7 @@ impl State {
             }
             Mode::Exclusive { .. } => {}
         }
+
         within(
             || phrase::number_of("spec.secrets and spec.sealedManifests"),
             spec.sealed().count() as u64,
@@ -36,6 +38,7 @@ impl State {
         if let Some(both) = spec.sealed_manifests.intersection(&spec.secrets).next() {
             return Err(invalid("spec.sealedManifests", phrase::sealed_twice(both)));
         }
+
         within(|| phrase::number_of("spec.manifests"), spec.manifests.len() as u64, MAX_MANIFESTS)?;
         for (at, document) in spec.manifests.iter().enumerate() {
             check_manifest(name, spec, &format!("spec.manifests[{at}]"), document)?;

@@ -20,6 +20,7 @@ pub(crate) fn schemas_of<T: Stored>(generator: &mut SchemaGenerator) -> Schemas 
     let shape = T::SHAPE;
     let mut spec = Fields::of(T::json_schema(generator).as_value());
     let mut status = Fields::default();
+
     for field in shape.status {
         spec.give(field, &mut status);
     }
@@ -31,6 +32,7 @@ pub(crate) fn schemas_of<T: Stored>(generator: &mut SchemaGenerator) -> Schemas 
             as_date_time(schema);
         }
     }
+
     if T::KIND == Kind::Invitation {
         status.properties.insert("used".to_owned(), generator.subschema_for::<InvitationState>().into());
     }
@@ -40,6 +42,7 @@ pub(crate) fn schemas_of<T: Stored>(generator: &mut SchemaGenerator) -> Schemas 
         spec.properties.append(&mut inner.properties);
         spec.required.append(&mut inner.required);
     }
+
     Schemas { spec: spec.into_schema(), status: (!status.properties.is_empty()).then(|| status.into_schema()) }
 }
 

@@ -232,9 +232,11 @@ impl MonthlyStatement {
         self.advance(self.month.end());
         self.closed = true;
         let meter = self.meter.take()?;
+
         let continues =
             |line: &&StatementLine| line.is_of(&self.provider, &meter) && line.unit.as_str() != Unit::Once.as_str();
         let from_zero = |line: &StatementLine| StatementLine { measure: Measure(0), ..line.clone() };
+
         let mut next = Self {
             month: self.month.plus(1),
             closed: false,

@@ -247,6 +247,7 @@ fn rises<T: Ord + Copy>(
         let sorted: BTreeSet<T> = new.iter().copied().collect();
         return Err(NotUpwards::Order { field, wanted: sorted.iter().rev().map(name).collect() });
     }
+
     let Some(strongest) = old.iter().max() else { return Ok(()) };
     if let Some(added) = new.iter().find(|one| !old.contains(one) && *one <= strongest) {
         return Err(NotUpwards::Weaker { field, added: name(added), strongest: name(strongest) });

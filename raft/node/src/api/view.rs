@@ -39,11 +39,13 @@ impl NodeHandle {
         let metrics = raft.metrics().borrow_watched().clone();
         let membership = crate::consensus::raft::to_machine(metrics.membership_config.membership());
         let voters = membership.voters();
+
         let ahead = local.clock_ahead();
         let heard = head_tracker.heard();
         let delays = head_tracker.delays();
         let low_disks = head_tracker.low_disks();
         let lagging = head_tracker.lagging();
+
         let peer = |(node, site): (&Held<Node>, &Held<_>)| {
             let site: &Site = &site.value;
             let id = node.value.id;
@@ -65,17 +67,20 @@ impl NodeHandle {
             }
         };
         let peers = state.active_nodes().filter(|(node, _)| node.value.id != local.id).map(peer).collect();
+
         let connection = |peer: Arc<verbund_tls::Peer>| Connection {
             peer: peer.id.clone(),
             direction: peer.direction,
             remote: peer.remote,
         };
+
         let now = local.clock.now();
         let is_over = |raised: &RaisedAlarm| is_over(&self.0, &raised.alarm) && !is_fresh_clock_alarm(raised, now);
         let (over, alarms): (Vec<_>, Vec<_>) = local.alarms.all().into_iter().partition(is_over);
         let is_copy = |raised: &RaisedAlarm| {
             matches!(raised.alarm, Alarm::RunsTwice { .. }) && now.saturating_sub(raised.last) < COPY_KEPT
         };
+
         Status {
             node: local.id,
             started: local.start,

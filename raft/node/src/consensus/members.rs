@@ -169,10 +169,12 @@ impl Members {
             Step::Finish { .. } => ChangeMembers::AddVoterIds(BTreeSet::new()),
             Step::Drop(removed) => ChangeMembers::RemoveNodes(removed.clone()),
         };
+
         tracing::info!(?step, basis, "changing the Raft members");
         let keep = !matches!(step, Step::Voters { keep: false, .. } | Step::Finish { keep: false });
         let request = ChangeMembershipRequest::<Types>::new(change, keep);
         let request = request.with_payload(Payload::with_basis(basis), Payload::with_basis(basis));
+
         // A follower may delay the change. It must not block this loop.
         let changed = tokio::time::timeout(Duration::from_secs(10), self.raft.change_membership_with_payload(request));
         match changed.await {

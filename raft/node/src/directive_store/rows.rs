@@ -42,6 +42,7 @@ pub(super) fn read(
 ) -> Result<Vec<(Directive, Stored, Vec<SignedReceipt>)>, StoreFailure> {
     let mut receipts = tables.rows(&RECEIPTS)?.unwrap_or_default();
     let mut all = Vec::new();
+
     for row in tables.rows(&DIRECTIVES)?.unwrap_or_default() {
         let stored = row.value.map_err(|error| error.to_string());
         match stored.and_then(|stored| Ok((verify(&row.key, &stored, federation, verifier)?, stored))) {
@@ -59,6 +60,7 @@ pub(super) fn read(
             }
         }
     }
+
     Ok(all)
 }
 

@@ -43,6 +43,7 @@ impl DirectiveCatchUp {
         // Raft has stopped, this node stops, too.
         let _stopped = self.raft.with_raft_state(|_| ()).await;
         let mut majority = std::pin::pin!(self.majority());
+
         if self.local.participation.is_restored() {
             tracing::warn!(
                 "node restored from a backup; it neither votes nor serves peers until a recovery names it, prepare one \
@@ -55,6 +56,7 @@ impl DirectiveCatchUp {
             );
             return;
         }
+
         if tokio::time::timeout(self.limit, &mut majority).await.is_err() {
             let (waited, votes) = (self.limit, self.votes());
             if votes {
@@ -71,10 +73,12 @@ impl DirectiveCatchUp {
             }
             self.whole_majority(majority).await;
         }
+
         tracing::info!("received the directives of a majority of sites; accepting calls from peers");
         if self.local.participation.ended().is_some() {
             return;
         }
+
         self.local.participation.note_heard();
         self.local.participation.open();
         self.raft.runtime_config().elect(true);
@@ -122,9 +126,11 @@ impl DirectiveCatchUp {
         if self.founds() {
             return;
         }
+
         let mut answered: BTreeSet<NodeId> = BTreeSet::new();
         let mut asked: BTreeSet<NodeId> = BTreeSet::new();
         let mut calls = FuturesUnordered::new();
+
         loop {
             // A new node only knows the sites of the genesis document, which may all be gone. The log adds the others
             // meanwhile, and directives may exclude some.
@@ -133,6 +139,7 @@ impl DirectiveCatchUp {
             if is_majority(&sites, &heard.chain([self.site.clone()]).collect()) {
                 return;
             }
+
             asked.retain(|node| sites.contains_key(node));
             let new = sites.into_keys().filter(|node| asked.insert(*node));
             calls.extend(new.map(|node| self.ask(node)));

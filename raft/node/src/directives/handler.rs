@@ -82,6 +82,7 @@ impl DirectiveHandler {
             }
             return Ok(AcceptedDirective { hash, is_new: false });
         }
+
         let state = self.local.published.state();
         let federation = state.federation().value.clone();
         let directive = match Directive::verify(&signed, &federation, &*self.local.verifier) {
@@ -98,12 +99,14 @@ impl DirectiveHandler {
                 return Err(refused);
             }
         };
+
         if self.directive_store.is_full() {
             return Err(NotTaken::Full { most: MAX_DIRECTIVES });
         }
         if self.survives(&directive) {
             return self.survive(hash, directive, signed, federation).await;
         }
+
         // Run it in a separate task, so that a cancelled caller does not interrupt it halfway.
         let work = tokio::spawn(self.clone().act(from, hash, directive, signed, federation));
         work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))
@@ -118,6 +121,7 @@ impl DirectiveHandler {
         // A recovery is part of the entry that founded its generation.
         let lacking: Vec<RecordedDirective> =
             state.directives().map(|held| &held.value).filter(lacks).cloned().collect();
+
         for recorded in lacking {
             let Some(federation) = state.ordered_by(&recorded).filter(|_| !self.directive_store.is_full()) else {
                 continue;
@@ -149,12 +153,14 @@ impl DirectiveHandler {
         if is_new && from.is_none_or(|peer| !self.gossip.others().contains(&peer)) {
             self.gossip.tell(told);
         }
+
         let directive_handler = self.clone();
         let kept = tokio::task::spawn_blocking(move || directive_handler.directive_store.keep(&hash));
         let closed = self.enforce();
         if is_new {
             tracing::warn!(directive = %hash, number, closed, "directive in effect at this node");
         }
+
         let kept = kept.await.map_err(|error| NotTaken::Disk { why: error.to_string() })?;
         kept.map_err(|error| NotTaken::Disk { why: error.to_string() })?;
         self.answer().await;
@@ -180,6 +186,7 @@ impl DirectiveHandler {
         if self.local.participation.ended().is_some() {
             return Err(NotTaken::NotRecovered { why: "this node has already stopped taking part".to_owned() });
         }
+
         let (founder, heard) = (Recovery::founder(directive.generation), self.local.clock.now());
         let (directive_handler, told) = (self.clone(), signed.clone());
         let work = tokio::task::spawn_blocking(move || {
@@ -193,6 +200,7 @@ impl DirectiveHandler {
             Ok(is_new)
         });
         let is_new = work.await.unwrap_or_else(|error| Err(NotTaken::Disk { why: error.to_string() }))?;
+
         tracing::warn!(directive = %hash, %founder,
             "recovery accepted; this node founds the next federation generation from its log");
         self.gossip.tell(told);
@@ -203,11 +211,13 @@ impl DirectiveHandler {
         let refused = |why: String| NotTaken::NotRecovered { why };
         let state = self.log_end.state().map_err(refused)?;
         state.check_founding(signed, &*self.local.verifier).map_err(|error| refused(error.to_string()))?;
+
         let Some(recovery) = directive.order.recovery() else { return Ok(()) };
         let out = recovery.ends.iter().find(|one| self.directive_store.distrusts_node(one.end.node, &one.end.site));
         if let Some(out) = out {
             return Err(refused(format!("a directive excludes node {} of site {}", out.end.node, out.end.site)));
         }
+
         // Heads only cover committed entries. A node that signed one above the survivor's end must be listed as absent.
         let last = state.applied().index;
         let told = recovery.absent.iter().filter_map(|absent| absent.seen).max().unwrap_or(0);
@@ -218,6 +228,7 @@ impl DirectiveHandler {
                  {forgotten} before; prepare the recovery again, so that it states the loss"
             )));
         }
+
         let named = |node: NodeId| recovery.absent.iter().any(|absent| absent.node == node);
         let seen = self.head_tracker.newest_seen().into_iter().find(|(node, index)| *index > last && !named(*node));
         match seen {
@@ -274,6 +285,7 @@ impl DirectiveHandler {
             if recovers && self.local.published.state().directive(&directive).is_none() {
                 continue; // This receipt stops the others, so this node must have founded the new generation first.
             }
+
             let receipt = Receipt {
                 federation: self.local.federation,
                 directive,
@@ -283,6 +295,7 @@ impl DirectiveHandler {
                 done: self.local.clock.now(),
                 lines,
             };
+
             match self.signer.sign(&receipt.message()) {
                 Ok(signature) => {
                     let signed = SignedReceipt { receipt, signature };
@@ -317,6 +330,7 @@ impl DirectiveHandler {
         {
             return self.take_founders(&signed, directive.generation, recovery);
         }
+
         let state = self.local.published.state();
         // The peer may already know a node that this replica does not know yet.
         let Some(node) = state.node(&receipt.node) else { return Ok(false) };
@@ -326,6 +340,7 @@ impl DirectiveHandler {
         {
             return Ok(false);
         }
+
         if !self.local.verifier.verify(&key.value.key, &receipt.message(), &signed.signature) {
             return Err(ProtocolViolation(format!("the receipt of node {} has an invalid signature", receipt.node)));
         }
@@ -348,6 +363,7 @@ impl DirectiveHandler {
         if receipt.node != Recovery::founder(generation) || site != Some(&receipt.site) {
             return Ok(false);
         }
+
         let state = self.local.published.state();
         let Some(survivor) = state.node(&recovery.survivor).filter(|node| Some(&node.value.site) == site) else {
             return Ok(false);
@@ -358,9 +374,11 @@ impl DirectiveHandler {
         {
             return Ok(false);
         }
+
         if !self.local.verifier.verify(&key.value.key, &receipt.message(), &signed.signature) {
             return Err(ProtocolViolation(format!("the receipt of founder {} has an invalid signature", receipt.node)));
         }
+
         let is_new = self.directive_store.add_receipt(signed.clone());
         if is_new {
             // Write it to disk before this node halts because of it. Otherwise the node could start again.
@@ -387,6 +405,7 @@ impl DirectiveHandler {
                 ProtocolViolation(format!("the message has too many parts; at most {MOST_IN_MESSAGE} are allowed")),
             ));
         }
+
         let mut hashes = Vec::new();
         let mut heard = Ok(());
         for bytes in directives {
@@ -411,6 +430,7 @@ impl DirectiveHandler {
                 }
             }
         }
+
         self.take_receipts(from, receipts)?;
         heard.map(|()| self.directive_store.own_receipts(&hashes, self.local.id))
     }
@@ -442,6 +462,7 @@ impl DirectiveHandler {
     pub(crate) async fn keep_up(self: Arc<Self>) {
         let mut changed = self.directive_store.subscribe();
         let mut version = 0;
+
         loop {
             tokio::time::sleep(std::time::Duration::from_millis(500)).await;
             let current = self.local.published.state().federation().value.coordinators.version;
@@ -454,14 +475,17 @@ impl DirectiveHandler {
                     }
                 }
             }
+
             self.catch_up().await;
             self.conclude();
+
             // Directives that just arrived get their receipts from the task that accepted them.
             let past = self.local.clock.now().saturating_sub(OVERDUE);
             let unanswered = self.directive_store.unanswered(self.local.id, &self.site);
             if unanswered.iter().any(|one| one.heard < past) {
                 self.answer().await;
             }
+
             if changed.has_changed().unwrap_or(false) {
                 changed.mark_unchanged();
                 let directive_handler = self.clone();

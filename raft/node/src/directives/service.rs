@@ -51,6 +51,7 @@ impl Calls for DirectivesService {
         }
         #[cfg(feature = "tamper")]
         self.directive_handler.local.tamper.wait_until_it_answers().await;
+
         let start = start_of(&request);
         let message = request.into_inner();
         let taken = self.directive_handler.take_all(peer, &message).await;
@@ -58,9 +59,11 @@ impl Calls for DirectivesService {
             NotHeard::ProtocolViolation(rubbish) => Status::invalid_argument(rubbish.to_string()),
             NotHeard::Disk(error) => Status::unavailable(error.to_string()),
         })?;
+
         if !message.asks {
             return Ok(Response::new(answered(&receipts)));
         }
+
         let witnessed =
             self.directive_handler.head_tracker.witnessed(peer).as_ref().map(proto::json).unwrap_or_default();
         let beside = start.is_some_and(|start| self.gate.processes.beside(peer, start, Instant::now()));

@@ -26,12 +26,14 @@ impl DirectiveHandler {
         if !self.local.defends(crate::local::tamper::Defence::Recall) {
             return;
         }
+
         if self.local.participation.is_restored() {
             // A restored node does not take part anyway. But the operator must know what was lost before the node
             // founds a generation.
             self.local.participation.note_forgotten(signed);
             return;
         }
+
         let ended = Ended::RolledBack { node: self.local.id, last, signed, witness };
         if self.local.participation.ended().is_none() {
             tracing::error!(node = %self.local.id, %ended, "node halted; it no longer takes part in the federation");

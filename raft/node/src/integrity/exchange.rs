@@ -45,6 +45,7 @@ impl Exchange {
         let interval = self.head_tracker.settings.interval;
         let mut resigned = false;
         let mut differing = BTreeSet::new();
+
         for turn in 0.. {
             tokio::time::sleep(interval).await;
             let head_tracker = self.head_tracker.clone();
@@ -55,10 +56,12 @@ impl Exchange {
             if signed.await.is_err() {
                 tracing::error!("signing log heads panicked; retrying");
             }
+
             differing = self.with_all(turn, interval, &differing).await;
             self.head_tracker.judge();
             self.head_tracker.note_lagging(self.leader_in_contact());
             self.head_tracker.held_leases.follow();
+
             let head_tracker = self.head_tracker.clone();
             let kept = tokio::task::spawn_blocking(move || {
                 // If the disk is full, a failed write would stop the node. Both are done later, when there is space.
@@ -70,6 +73,7 @@ impl Exchange {
             if kept.await.is_err() {
                 tracing::error!("writing a checkpoint panicked; retrying");
             }
+
             resigned = self.watch_clock(resigned).await;
             let disk = &self.head_tracker.disk;
             if disk.refresh() {
@@ -122,6 +126,7 @@ impl Exchange {
         let request = self.peers.request(node, self.head_tracker.message(relays), Some(timeout));
         let mut client = self.peers.heads(node);
         let sent = Instant::now();
+
         match tokio::time::timeout(timeout, client.exchange(request)).await {
             Ok(Ok(reply)) => {
                 self.head_tracker.note_took(node, sent.elapsed());
@@ -132,6 +137,7 @@ impl Exchange {
                     self.local.raise(twice.alarm());
                     self.gate.processes.note_report(twice, Instant::now());
                 }
+
                 let [directives, receipts] = self.head_tracker.directive_store.digests();
                 if reply.directives != directives.0.as_slice() {
                     self.exchange_directives(node);
@@ -174,6 +180,7 @@ impl Exchange {
         let state = self.local.published.state();
         let voters = state.membership().0.voters();
         let others: Vec<NodeId> = voters.into_iter().filter(|voter| *voter != self.local.id).collect();
+
         // A node that the state does not contain may be a new member.
         let active: BTreeSet<NodeId> = state.active_nodes().map(|(node, _)| node.value.id).collect();
         let is_gone = |node: &NodeId| !active.contains(node) && state.node(node).is_some();
@@ -181,6 +188,7 @@ impl Exchange {
         self.head_tracker.forget(is_gone);
         // Read the time regularly, so that an idle node also notices a jump of its clock.
         self.local.federation_time();
+
         let ahead = self.local.clock_ahead();
         let limit = MAX_AHEAD.cast_signed();
         let behind: Vec<(NodeId, i64)> = others
@@ -190,6 +198,7 @@ impl Exchange {
             .collect();
         let too_far = !others.is_empty() && behind.len() * 2 > others.len();
         let refused = self.local.peer_clocks.majority_refuses();
+
         if refused && !resigned {
             tracing::warn!(
                 "most voters reject this leader's entries because of their timestamps; handing leadership over, check \
@@ -202,6 +211,7 @@ impl Exchange {
                 self.local.raise(Alarm::ClockAhead { node: self.local.id, ahead, seen_by: *seen_by });
             }
         }
+
         if too_far || refused {
             let leads = self.raft.current_leader().await == Some(self.local.id.0);
             // Without heartbeats the others elect a leader, which this node follows as usual.
@@ -209,6 +219,7 @@ impl Exchange {
             self.raft.runtime_config().heartbeat(!leads);
             return true;
         }
+
         if resigned && self.local.participation.has_heard() {
             self.raft.runtime_config().elect(true);
             self.raft.runtime_config().heartbeat(true);

@@ -169,6 +169,7 @@ impl KnownHeads {
             }
             own.push(bytes);
         }
+
         let mut relayed = Vec::new();
         for (node, heads) in self.seen.after(self.relayed).take(RELAYED) {
             self.relayed = node;
@@ -176,6 +177,7 @@ impl KnownHeads {
             let newest = heads.iter().next_back();
             relayed.extend(newest.into_iter().chain(marks).map(|(_, head)| proto::json(head)));
         }
+
         let proofs = self.findings.proofs().iter().map(proto::json).collect();
         Outgoing { news, own, proofs, relayed, members }
     }

@@ -57,11 +57,13 @@ impl MemberCatchUp {
                 return false;
             }
         };
+
         let state = self.local.published.state();
         let Some(members) = MissedMembers::read(reply.index, &reply.members, &state) else {
             tracing::warn!(%peer, "rejected a list of members that is malformed or too long; trying another peer");
             return false;
         };
+
         tracing::info!(%peer, index = reply.index,
             "members changed while this node was offline; received them from a peer");
         self.reported_members.set(members);

@@ -122,14 +122,17 @@ impl LeaseVoter {
         if self.local.published.state().is_excluded_site(site) {
             return Vec::new();
         }
+
         let mut table = self.table.lock().await;
         table.liveness.heard_from(site, from, boottime());
         if renewals.is_empty() {
             return Vec::new();
         }
+
         let Some(current) = CurrentState::take(&self.local, &self.raft).await else { return Vec::new() };
         let answers = table.answer(renewals, &current);
         drop(table);
+
         if answers.iter().any(Result::is_ok) && !self.make_log_durable().await {
             return Vec::new();
         }
@@ -160,6 +163,7 @@ impl LeaseVoter {
         let leases = current.leases();
         let now = boottime();
         table.voter.observe(&current.view(&leases), now);
+
         table.liveness.follow(settings(&current.state), now);
         let (expected, begins) = (expected(&current.state), table.liveness.is_empty());
         for site in &expected {
@@ -172,10 +176,12 @@ impl LeaseVoter {
         for site in current.state.sites().filter(|site| !expected.contains(&site.value.name)) {
             table.liveness.forget(&site.value.name);
         }
+
         let own = current.state.node(&self.local.id).map(|node| node.value.site.clone());
         if let Some(own) = own {
             table.liveness.heard(&own, now);
         }
+
         table.asked.retain(|cluster, _| current.state.cluster(cluster).is_some());
         table.reports.retain(|_, (at, _)| now.saturating_sub(*at) <= RECENT);
         table.liveness.look(now);
@@ -261,6 +267,7 @@ impl LeaseVoter {
         if known != (presence, !lost) {
             return Err(NotFound::NotCurrent { site: site.clone(), asked: presence });
         }
+
         let standing = table.liveness.standing(site, boottime());
         let agrees = match standing {
             Some(Standing::Reachable) => !lost,
@@ -270,6 +277,7 @@ impl LeaseVoter {
         if !agrees {
             return Err(NotFound::OtherJudgement { site: site.clone(), standing });
         }
+
         let identity = table.voter.identity();
         let (site, membership) = (site.clone(), current.effective());
         Ok(if lost {
@@ -303,6 +311,7 @@ impl LeaseVoter {
     async fn persist(&self, refusal: Refusal) {
         let (tables, table) = (self.tables.clone(), Arc::clone(&self.table));
         let one_at_a_time = self.writing.clone().lock_owned().await;
+
         let written = tokio::task::spawn_blocking(move || {
             let written = refusals::keep(&tables, &refusal);
             if written.is_ok() {
@@ -313,6 +322,7 @@ impl LeaseVoter {
             written
         })
         .await;
+
         if let Err(error) =
             written.map_err(|error| error.to_string()).and_then(|kept| kept.map_err(|error| error.to_string()))
         {

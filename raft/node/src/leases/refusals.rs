@@ -19,6 +19,7 @@ pub(crate) fn recall(tables: &Tables, log_has_begun: bool) -> Result<Memory, Sto
         tables.write(&REFUSALS, [])?;
         return Ok(Memory::Intact(Vec::new()));
     };
+
     let refusals: Result<_, _> = rows.into_iter().map(|row| row.value).collect();
     Ok(refusals.map_or_else(
         |error| {

@@ -143,6 +143,7 @@ impl Rounds {
         let mut asked: FuturesUnordered<_> = self.voters().into_iter().map(ask).collect();
         let mut found = VoterStatements::default();
         let mut timeout = ANSWER_TIMEOUT;
+
         // `find_at` limits the time for each answer. This limits the time between two answers.
         while let Ok(Some((voter, said))) = tokio::time::timeout(timeout, asked.next()).await {
             match said.and_then(|statement| self.check(finding, statement)) {
@@ -200,12 +201,14 @@ impl Rounds {
         if voter == self.local.id {
             return self.lease_voter.find(finding).await.map_err(|error| error.to_string());
         }
+
         let message = proto::FindingRequest { finding: proto::json(finding) };
         let request = self.peers.request(voter, message, Some(ANSWER_TIMEOUT));
         let mut client = self.peers.lease(voter);
         let reply =
             tokio::time::timeout(ANSWER_TIMEOUT, client.find(request)).await.map_err(|_| "no answer".to_owned())?;
         let reply = reply.map_err(|status| status.message().to_owned())?.into_inner();
+
         match reply.result {
             Some(proto::finding_reply::Result::Statement(bytes)) => {
                 let statement: SignedFinding = serde_json::from_slice(&bytes).map_err(|error| error.to_string())?;

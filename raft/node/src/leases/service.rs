@@ -33,10 +33,12 @@ impl Calls for LeaseService {
                 message.renewals.len()
             )));
         }
+
         let state = self.local.published.state();
         let Some(site) = state.node(&peer).map(|node| node.value.site.clone()) else {
             return Err(Status::failed_precondition("this node does not know the caller yet; retry in a few seconds"));
         };
+
         let mut renewals = Vec::with_capacity(message.renewals.len());
         for bytes in &message.renewals {
             let renewal: Renewal =
@@ -48,6 +50,7 @@ impl Calls for LeaseService {
             }
             renewals.push(renewal);
         }
+
         let from = Start { node: peer, number: message.start };
         if message.back_within > 0 {
             self.gate.processes.stops(peer, message.start);
@@ -57,6 +60,7 @@ impl Calls for LeaseService {
         if results.len() != renewals.len() {
             return Err(Status::unavailable("this node has stopped"));
         }
+
         let result = |result| match result {
             Ok(answer) => proto::beat_result::Result::Answer(proto::json(&answer)),
             Err(why) => proto::beat_result::Result::Refused(proto::json(&why)),

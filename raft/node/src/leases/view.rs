@@ -28,12 +28,14 @@ impl CurrentState {
         });
         let (committed, effective) = members.await.ok()?;
         let (effective_at, membership) = effective?;
+
         // Read after the log, so that it includes all entries on which the log's members are based.
         let state = local.published.state();
         let (known, known_id) = state.membership();
         let applied = state.applied().index;
         let known_id = MembershipId { term: known_id.term, node: known_id.node, index: known_id.index };
         let same = known.configs == sets(&membership);
+
         // The voters can only be compared once all committed changes of members are applied. Then at most one change
         // lies between the applied and the effective membership.
         let unknown = committed.map_or(0, |(at, _)| at.index).max(known_id.index);

@@ -332,11 +332,13 @@ impl Alarms {
     pub(crate) fn raise(&self, alarm: Alarm, now: Millis) -> bool {
         // Do this first, even if the disk fails.
         self.take_effect(&alarm);
+
         let mut raised = self.raised.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = raised.iter_mut().find(|known| known.alarm.is_same(&alarm)) {
             (known.times, known.last) = (known.times + 1, now);
             return false;
         }
+
         tracing::error!(alarm = alarm.name(), "{alarm}");
         let known = RaisedAlarm { alarm, since: now, times: 1, last: now };
         if known.alarm.is_kept_on_disk()
@@ -345,6 +347,7 @@ impl Alarms {
             tracing::error!(%error, dir = %self.dir.display(),
                 "cannot write an alarm to disk; it is lost at the next restart");
         }
+
         raised.push_back(known);
         if raised.len() > KEPT
             && let Some(at) = raised.iter().position(|known| !known.alarm.is_kept_on_disk())

@@ -31,10 +31,12 @@ impl Ring {
             while ring.recent.back().is_some_and(|last| last.index >= head.index) {
                 ring.recent.pop_back();
             }
+
             ring.recent.push_back(*head);
             if ring.recent.len() > RECENT {
                 ring.recent.pop_front();
             }
+
             if head.index.is_multiple_of(STEP) {
                 while ring.marks.back().is_some_and(|last| last.index >= head.index) {
                     ring.marks.pop_back();

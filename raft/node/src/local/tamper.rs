@@ -166,6 +166,7 @@ impl Tamper {
         let mut plan = self.plan();
         plan.snapshot_offsets.push(offset);
         let after = plan.snapshot_breaks.unwrap_or(usize::MAX);
+
         let broken = Arc::new(Notify::new());
         let tell = broken.clone();
         let parts = parts.enumerate().then(move |(number, part)| {
@@ -237,6 +238,7 @@ pub async fn call_raft(
     let channel = Endpoint::from_static("http://peer.invalid").connect_with_connector_lazy(connections.connector(node));
     let vote = proto::Vote { term: 1_000_000, node: claimed.0, committed: false };
     let mut request = tonic::Request::new(proto::VoteRequest { vote: Some(vote), last: None, transfer: false });
+
     let values = [
         (header::FEDERATION, federation.to_string()),
         (header::GENERATION, "0".to_owned()),
@@ -248,6 +250,7 @@ pub async fn call_raft(
             request.metadata_mut().insert(name, value);
         }
     }
+
     match proto::raft_client::RaftClient::new(channel).pre_vote(request).await {
         Ok(_) => (Code::Ok, String::new()),
         Err(status) => (status.code(), status.message().to_owned()),

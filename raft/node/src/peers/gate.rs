@@ -64,12 +64,14 @@ impl Gate {
         if service != Service::Directives && !local.participation.is_open() {
             return Err(PeerRefusal::NotYet);
         }
+
         let caller = request.extensions().get::<Caller>();
         let caller = caller.ok_or_else(|| not_allowed("the caller of this connection is unknown"))?;
         if !matches!(caller.alpn, Alpn::Peer | Alpn::Reverse) {
             return Err(not_allowed(&format!("{} is not a connection between nodes", caller.alpn)));
         }
         let certificate = self.certificate(caller, service)?;
+
         let text = |name: &str| request.metadata().get(name).and_then(|value| value.to_str().ok()).unwrap_or_default();
         let (federation, generation, to) = (text(header::FEDERATION), text(header::GENERATION), text(header::TO));
         // Directives can end a generation, so they are exchanged between generations.
@@ -85,8 +87,10 @@ impl Gate {
         if to != local.id.to_string() {
             return Err(not_allowed(&format!("the call is for node {to:?}, but this is node {}", local.id)));
         }
+
         let claimed = text(header::FROM).parse().map_err(|_| not_allowed("the call does not name its node"))?;
         self.speaks_for(certificate, claimed)?;
+
         // Earlier releases do not send the start time of their process, so two processes of one node cannot be
         // distinguished.
         if let Some(start) = start_of(request) {
@@ -109,14 +113,17 @@ impl Gate {
             }
             return Err(not_allowed(&format!("{} may not call {service:?}", peer.id)));
         }
+
         let Subject::Node(node) = peer.id.subject else {
             return Err(not_allowed(&format!("{} is not a node", peer.id)));
         };
+
         let state = self.local.published.state();
         if peer.id.trust_domain.federation != state.federation().value.name {
             return Err(not_allowed(&format!("{} belongs to another federation", peer.id)));
         }
         let site = &peer.id.trust_domain.site;
+
         if service == Service::Directives {
             may_send_directives(&state, node, site)?;
         } else {

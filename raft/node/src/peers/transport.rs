@@ -41,11 +41,13 @@ pub fn bundle_of(state: &State, current: &Bundle) -> Bundle {
         };
         (name, domain)
     });
+
     // Nodes that a recovery removed may still exchange directives. The gate refuses all their other calls.
     let recoveries: BTreeSet<u64> = state.recoveries().map(|(index, _, _)| index).collect();
     let removed = state.nodes().filter(|node| node.value.standing == NodeStanding::Removed);
     let removed =
         removed.filter(|node| !recoveries.contains(&node.version) || state.is_excluded_site(&node.value.site));
+
     let distrust = state.distrust();
     let left = state.sites().filter(|site| site.value.standing == Standing::Left).map(|site| site.value.name.clone());
     Bundle {
@@ -108,6 +110,7 @@ pub(crate) fn to_notify(state: &State, own: &SiteName, networks: &BTreeSet<Strin
         .filter(|node| node.value.standing == NodeStanding::Active)
         .flat_map(|node| node.value.addresses.iter().map(Address::authority))
         .collect();
+
     let mut told = Vec::new();
     for held in state.nodes().filter(|node| node.value.standing == NodeStanding::Removed) {
         let node: &Node = &held.value;
@@ -119,6 +122,7 @@ pub(crate) fn to_notify(state: &State, own: &SiteName, networks: &BTreeSet<Strin
         if node.addresses.iter().any(|address| taken.contains(&address.authority())) {
             continue;
         }
+
         let trust_domain = TrustDomain { site: node.site.clone(), federation: state.federation().value.name.clone() };
         let route = |id: NodeId| route_to(trust_domain.clone(), id, &node.addresses, networks);
         told.push(Recipient { key: node.id, node: node.id, route: route(node.id) });
@@ -215,6 +219,7 @@ impl Transport {
         if bundle == *current {
             return 0;
         }
+
         bundle.sequence = sequence.max(current.sequence + 1);
         match self.trust.set_bundle(bundle) {
             Ok(applied) => {

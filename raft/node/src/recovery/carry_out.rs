@@ -69,10 +69,12 @@ pub fn carry_out(dir: &Path, old: Header) -> Result<Option<NodeId>, CarryOutErro
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         read => read.map_err(|source| CarryOutError::Io { path: path.clone(), source })?,
     };
+
     let wrong = |why: String| CarryOutError::Pending { path: path.clone(), why };
     let signed: SignedDirective = serde_json::from_slice(&bytes).map_err(|error| wrong(error.to_string()))?;
     let directive = Directive::from_payload(&signed.payload.0).map_err(|error| wrong(error.to_string()))?;
     let recovery = directive.order.recovery().ok_or_else(|| wrong("it is not a recovery".to_owned()))?;
+
     let founder = Recovery::founder(directive.generation);
     if old.node == founder.0 {
         return Ok(None); // It was carried out, and the node runs under its new id.
@@ -82,6 +84,7 @@ pub fn carry_out(dir: &Path, old: Header) -> Result<Option<NodeId>, CarryOutErro
         settle(dir, new)?;
         return Ok(Some(founder));
     }
+
     let end = recovery.survivors_end().filter(|end| end.node.0 == old.node);
     let end = end.ok_or_else(|| wrong(format!("it names another survivor than node {}", NodeId(old.node))))?;
     let at = LogId { term: end.term, node: end.leader.0, index: end.index };
@@ -94,12 +97,14 @@ pub fn carry_out(dir: &Path, old: Header) -> Result<Option<NodeId>, CarryOutErro
             return Ok(None);
         }
     };
+
     let members = BTreeMap::from([(founder.0, ())]);
     let membership = Membership::new(vec![[founder.0].into()], members).map_err(|error| wrong(error.to_string()))?;
     let body = Body::Founding { membership, directive: signed };
     let payload = codec::encode(&Payload { body, basis: at.index });
     let record = LogRecord { id: LogId { term, node: founder.0, index: at.index + 1 }, payload };
     let vote = candidacy(term, founder.0);
+
     Store::hand_over(dir, (old, new), &record, &vote, &StoreOptions::default())?;
     settle(dir, new)?;
     tracing::warn!(%founder, index = record.id.index,
@@ -161,6 +166,7 @@ pub fn lost_entries(dir: &Path, header: Header, end: &LogEnd) -> Result<Vec<Lost
     let store = Store::open(dir, header, StoreOptions::default())?;
     let mut lost = Vec::new();
     let mut next = first_beyond(&store, dir, end)?;
+
     loop {
         let records = read(&store, dir, next..u64::MAX)?;
         let Some(last) = records.last() else { break };
@@ -180,6 +186,7 @@ pub fn lost_entries(dir: &Path, header: Header, end: &LogEnd) -> Result<Vec<Lost
             lost.push(LostEntry { index: record.id.index, stamp: entry.map(|entry| entry.stamp), statement });
         }
     }
+
     store.close()?;
     Ok(lost)
 }

@@ -33,6 +33,7 @@ impl LogEndReader {
     pub(crate) fn state(&self) -> Result<State, String> {
         let mut state = (*self.local.published.state()).clone();
         let last = self.log.last().map_err(|error| error.to_string())?.ok_or("the log is empty")?;
+
         let next = |state: &State| if state.entries() == 0 { 0 } else { state.applied().index + 1 };
         while next(&state) <= last.index {
             let records = self.log.read(next(&state)..last.index + 1, PIECE).map_err(|error| error.to_string())?;
@@ -43,6 +44,7 @@ impl LogEndReader {
                 apply(&mut state, &record, &self.local)?;
             }
         }
+
         let applied = state.applied();
         if (applied.term, applied.node, applied.index) == (last.term, last.node, last.index) {
             Ok(state)
@@ -55,6 +57,7 @@ impl LogEndReader {
     pub(crate) fn signed(&self) -> Result<SignedLogEnd, String> {
         let state = self.state()?;
         let (applied, head) = (state.applied(), state.head());
+
         let mut held = self.signed.lock().unwrap_or_else(PoisonError::into_inner);
         let reach = (applied.term, NodeId(applied.node), applied.index);
         if let Some((since, signed)) = held.as_ref()
@@ -63,6 +66,7 @@ impl LogEndReader {
         {
             return Ok(signed.clone());
         }
+
         let end = LogEnd {
             federation: self.local.federation,
             generation: self.local.generation,
@@ -75,6 +79,7 @@ impl LogEndReader {
             state: head.state,
             at: self.local.clock.now(),
         };
+
         let signature = Der(self.signer.sign(&log_end_message(&end))?);
         let signed = SignedLogEnd { end, signature };
         *held = Some((Instant::now(), signed.clone()));
@@ -98,6 +103,7 @@ fn apply(state: &mut State, record: &verbund_store::LogRecord, local: &Local) ->
             LogEntry::Founding { membership: &members, directive }
         }
     };
+
     match state.apply(at, entry, &*local.verifier).unknown_format {
         Some(format) if format > local.known_format() => Err(format!(
             "entry {} enables log format {format}, which this release does not support; update verbund",

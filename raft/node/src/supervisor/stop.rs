@@ -87,9 +87,11 @@ impl NodeHandle {
         if status.role != Role::Leader {
             return;
         }
+
         let voters = status.peers.iter().filter(|peer| peer.votes && peer.lag.is_some());
         let Some(best) = voters.min_by_key(|peer| peer.lag) else { return };
         self.transfer_leader(best.node).await;
+
         let mut metrics = self.0.raft.metrics();
         let me = self.id().0;
         let handed = async {

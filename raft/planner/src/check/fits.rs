@@ -61,6 +61,7 @@ impl Case<'_> {
                 given.customer == *customer && (given.sites.is_empty() || given.sites.contains(&cluster.site))
             })
         });
+
         self.hold(
             cluster,
             &[
@@ -80,6 +81,7 @@ impl Case<'_> {
         let facts = self.inventory.facts.get(&cluster.site);
         let vetoed =
             self.inventory.vetoes.get(&self.demand.name).is_some_and(|sites| sites.contains_key(&cluster.site));
+
         let sealed = self.inventory.secrets.get(&self.demand.name);
         let can_open = |secret: &SecretName| {
             let key = sealed.and_then(|all| all.get(secret)).and_then(|recipients| recipients.get(&cluster.site));
@@ -87,6 +89,7 @@ impl Case<'_> {
         };
         let allowed = &self.demand.shape.sites;
         let public = facts.is_some_and(|facts| facts.operator == Operator::Public);
+
         self.hold(
             cluster,
             &[
@@ -148,11 +151,13 @@ impl Case<'_> {
         let exclusive = matches!(self.demand.mode, Mode::Exclusive { .. });
         let leased = self.inventory.leases.get(&cluster.name).is_some_and(|lease| lease.open);
         self.hold(cluster, &[(Rule::Lease, leased || !exclusive)])?;
+
         let Some(seen) = &cluster.observation else { return Ok(()) };
         let mut reserved = self.inventory.reserved.get(&cluster.name).cloned().unwrap_or_default();
         if self.old(&cluster.name).is_some() {
             reserved.take(&self.demand.amounts);
         }
+
         // The demand is added to everything else. The nodes must be able to provide the sum.
         reserved.add(&self.demand.amounts);
         reserved.add(&seen.foreign);
@@ -169,6 +174,7 @@ impl Case<'_> {
             let needed = reserved.extended.get(name).copied().unwrap_or(0);
             needed <= u128::from(seen.allocatable.extended_of(name))
         });
+
         self.hold(cluster, &[(Rule::Capacity, fits), (Rule::ExtendedResources, extended)])
     }
 
@@ -183,6 +189,7 @@ impl Case<'_> {
             if demanded == DistanceClass::Betriebsredundant {
                 continue;
             }
+
             let place = |cluster: &Cluster| self.inventory.facts.get(&cluster.site).map(|facts| facts.coordinates);
             let reached = place(other).zip(place(cluster)).map(|(from, to)| class(kilometres(from, to)));
             let kept = match reached {

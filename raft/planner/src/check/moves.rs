@@ -70,6 +70,7 @@ impl Case<'_> {
     fn epochs(&self) -> Result<(), Violation> {
         let before = self.before.map_or(0, |before| before.epoch);
         let after = self.placement.epoch;
+
         let mut fresh: Vec<u64> = vec![];
         for copy in &self.placement.copies {
             let wrong = || Violation::Epoch { cluster: copy.cluster.clone() };
@@ -82,6 +83,7 @@ impl Case<'_> {
                 return Err(wrong());
             }
         }
+
         fresh.sort_unstable();
         let expected = (before + 1..).take(fresh.len());
         if !fresh.iter().copied().eq(expected) || after != before + fresh.len() as u64 {
@@ -199,11 +201,13 @@ impl Case<'_> {
         if asked || self.demand.failover == FailoverAuthority::Automatic {
             return Ok(());
         }
+
         let Some(before) = self.before else { return Ok(()) };
         let waited = before.waiting == Some(Waiting::Person);
         let stopped_now = self.role(CopyRole::Stopping).find(|copy| {
             self.old(&copy.cluster).is_some_and(|old| old.role == CopyRole::Active) && self.was_lost(copy)
         });
+
         let elsewhere = self.old(&started.cluster).is_none_or(|old| old.role != CopyRole::Active);
         // A workload that waits for a place already has permission to continue.
         let let_go = before.waiting == Some(Waiting::NotPlaceable);

@@ -13,6 +13,7 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, fence: FenceLevel) -> Result<(), 
     for surplus in active.iter().skip(1) {
         draft.stop(surplus);
     }
+
     let serving = active.first();
     if let Some(serving) = serving {
         keep_or_move(draft, serving, fence)?;
@@ -22,6 +23,7 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, fence: FenceLevel) -> Result<(), 
         // While the old copy stops, a person may still choose another place, including the old one.
         reserve_target(draft, None)?;
     }
+
     let person = draft.waited_for_person() && !draft.may_replace();
     if draft.placement.waiting.is_none() && draft.at(CopyRole::Active).next().is_none() {
         if person { draft.wait(Waiting::Person) } else { start(draft, fence) }
@@ -34,6 +36,7 @@ fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLe
     if draft.is_asked() {
         return move_on_request(draft, serving);
     }
+
     let leased = is_leased(draft, serving);
     if draft.must_leave(serving) {
         draft.stop(serving);
@@ -42,6 +45,7 @@ fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLe
         }
         return Ok(());
     }
+
     let is_lost = draft.is_lost(serving) || (!leased && draft.unfit(serving, &[]).is_some());
     if is_lost && draft.may_replace() && (draft.has_current_standby() || draft.has_standby_within_rpo()) {
         match draft.waits_until() {
@@ -50,12 +54,14 @@ fn keep_or_move(draft: &mut Draft<'_, '_>, serving: &ClusterName, fence: FenceLe
         }
         return Ok(());
     }
+
     if leased {
         if draft.may_move() && draft.should_leave(serving) {
             move_if_possible(draft, serving);
         }
         return Ok(());
     }
+
     // Its lease has ended. If the next generation is already open, the copy continues in place: its agent accepts the new
     // epoch only after all containers of the old one have ended (lease.md 9 to 11).
     if draft.unfit(serving, &[]).is_none() {
@@ -98,6 +104,7 @@ fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> R
             None => draft.find(&[], &away).ok_or_else(|| lacks_data(draft).unwrap_or(Refused::NoPlace))?,
         },
     };
+
     if Some(&target) == serving {
         return Err(Refused::AlreadyThere { cluster: target });
     }
@@ -108,6 +115,7 @@ fn reserve_target(draft: &mut Draft<'_, '_>, serving: Option<&ClusterName>) -> R
     if serving.is_some() && draft.request.cause != Cause::Failover && draft.standby_is_behind() {
         return Err(Refused::LacksData { cluster: target });
     }
+
     if let Some(other) = draft.placement.target.take_if(|other| *other != target) {
         // The place that was requested before is free again, if it was reserved only for this move.
         if draft.at(CopyRole::Standby).count() > 1 {
@@ -153,6 +161,7 @@ fn start(draft: &mut Draft<'_, '_>, fence: FenceLevel) {
         draft.lack(Lack::Active);
         return;
     };
+
     match running(draft, fence, Some(&place)) {
         Some(cluster) => {
             draft.reserve(&place, &[]);

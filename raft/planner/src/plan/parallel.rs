@@ -11,13 +11,16 @@ pub(super) fn place(draft: &mut Draft<'_, '_>, wanted: usize) -> Result<(), Refu
     forget_removed(draft);
     let lost = !dead(draft).is_empty();
     stop_forbidden(draft);
+
     if draft.is_asked() {
         move_on_request(draft)?;
     } else {
         complete_relocation(draft);
     }
+
     let held = !draft.may_replace() && (draft.waited_for_person() || (lost && !draft.waited_for_place()));
     replace_and_fill(draft, wanted, held);
+
     // Surplus copies stop before others move, because they need no other place.
     stop_surplus(draft, wanted);
     if draft.may_move() && draft.placement.target.is_none() {
@@ -88,6 +91,7 @@ fn move_on_request(draft: &mut Draft<'_, '_>) -> Result<(), Refused> {
             }
         },
     };
+
     if cancelled.as_ref() == Some(&target) {
         let reasons = draft.misfits(&target).unwrap_or_default();
         return if reasons.is_empty() { Ok(()) } else { Err(Refused::Unfit { cluster: target, reasons }) };
@@ -95,6 +99,7 @@ fn move_on_request(draft: &mut Draft<'_, '_>) -> Result<(), Refused> {
     if draft.copy(&target).is_some_and(|copy| copy.role == CopyRole::Active) {
         return Err(Refused::AlreadyThere { cluster: target });
     }
+
     let Some(from) = dead.first().cloned().or_else(|| leaving(draft, Some(&target))) else {
         return Err(Refused::NotActive);
     };
@@ -102,6 +107,7 @@ fn move_on_request(draft: &mut Draft<'_, '_>) -> Result<(), Refused> {
     if let Some(refused) = draft.unfit(&target, &others) {
         return Err(refused);
     }
+
     draft.activate(&target, &others);
     if draft.request.cause == Cause::Failover || dead.contains(&from) {
         draft.stop(&from);
@@ -174,6 +180,7 @@ fn replace_and_fill(draft: &mut Draft<'_, '_>, wanted: usize, held: bool) {
             draft.wait(Waiting::Person);
             return;
         }
+
         // The site of a copy that a relocation leaves behind is no option, because the relocation may still be cancelled.
         let live = live(draft);
         let avoid = draft.of_role(CopyRole::Active);
@@ -187,6 +194,7 @@ fn replace_and_fill(draft: &mut Draft<'_, '_>, wanted: usize, held: bool) {
             stop_lost(draft, &dead.remove(0));
         }
     }
+
     dead.iter().for_each(|cluster| stop_lost(draft, cluster));
 }
 

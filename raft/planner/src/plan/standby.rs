@@ -13,6 +13,7 @@ pub(super) fn place(draft: &mut Draft<'_, '_>) {
         hold(draft);
         return;
     }
+
     let mut kept = None;
     for standby in draft.of_role(CopyRole::Standby) {
         if kept.is_none() && draft.demand.standby.is_some() && stays(draft, &standby, &active) {
@@ -24,6 +25,7 @@ pub(super) fn place(draft: &mut Draft<'_, '_>) {
     if draft.demand.standby.is_none() || kept.is_some() {
         return;
     }
+
     let held: Vec<ClusterName> = draft.placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
     let seek = draft.seek(CopyRole::Standby, &active, &held);
     match draft.workspace.best(&seek) {

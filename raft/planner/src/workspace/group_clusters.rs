@@ -60,6 +60,7 @@ impl<'a> GroupClusters<'a> {
         let mut clusters: Vec<_> =
             offers.flat_map(|(offer, clusters)| clusters.values().map(move |cluster| (&**cluster, offer))).collect();
         clusters.sort_by(|(one, _), (other, _)| one.name.cmp(&other.name));
+
         let (mut sites, mut site_views) = (BTreeMap::new(), vec![]);
         let (mut views, mut site_of) = (Vec::with_capacity(clusters.len()), Vec::with_capacity(clusters.len()));
         let mut offers = vec![0; clusters.iter().map(|(_, offer)| offer + 1).max().unwrap_or(0)];
@@ -72,6 +73,7 @@ impl<'a> GroupClusters<'a> {
             site_of.push(site);
             offers[*offer] = index;
         }
+
         Self {
             loads: SiteLoads::of(site_views.len(), views.iter().zip(site_of.iter().copied())),
             sizes: Sizes::of(&views),
@@ -151,9 +153,11 @@ impl<'a> GroupClusters<'a> {
         let near = self.near(seek, inventory);
         let loss = self.loss(seek);
         let fits = &seek.subject.fits;
+
         let mut bounds: Vec<Rank> = Vec::with_capacity(fits.len());
         bounds.extend(fits.iter().filter_map(|&index| Some((self.bound(index, &near, &loss)?, Reverse(index)))));
         let mut bounds = BinaryHeap::from(bounds);
+
         let mut best: Option<(Rank, Score)> = None;
         while let Some(bound) = bounds.pop() {
             if best.is_some_and(|(rank, _)| rank >= bound) {
@@ -165,6 +169,7 @@ impl<'a> GroupClusters<'a> {
             if seek.avoid.contains(&view.cluster.name) || !filter::suits(seek, view, away) {
                 continue;
             }
+
             let score = self.score_at(index, seek, &near);
             debug_assert!(score.total <= bound.0, "no score may exceed its bound");
             let rank = (score.total, Reverse(index));
@@ -172,6 +177,7 @@ impl<'a> GroupClusters<'a> {
                 best = Some((rank, score));
             }
         }
+
         best.map(|((_, Reverse(index)), score)| (&self.views[index].cluster.name, score))
     }
 
@@ -244,6 +250,7 @@ impl<'a> GroupClusters<'a> {
                 self.away_from(Near::homes(organisation, inventory).into_iter(), nearest).unwrap_or_else(nowhere)
             }))
         };
+
         let held = seek.holds.iter().map(|copy| &copy.cluster);
         let site = |cluster| match self.index(cluster) {
             Some(index) => Some(self.site_of[index]),

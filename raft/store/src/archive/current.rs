@@ -51,6 +51,7 @@ impl Current {
             .truncate(true)
             .open(&path)
             .map_err(ArchiveError::io("creating", &path))?;
+
         let mut current = Self {
             first,
             end,
@@ -64,6 +65,7 @@ impl Current {
             sealed: None,
             unlisted: true,
         };
+
         current.put(&segment::head(first, end));
         current.flush()?;
         Ok(current)

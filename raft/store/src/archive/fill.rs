@@ -50,6 +50,7 @@ impl Archive {
         for record in records {
             part.push(record)?;
         }
+
         let whole = first == self.start_of(end) && part.is_complete();
         if whole {
             part.seal()?
@@ -57,6 +58,7 @@ impl Archive {
             part.flush()?
         }
         part.sync(self.fault.as_ref()).map_err(|error| self.stop("filling a gap in the audit archive", &error))?;
+
         let segment = if whole {
             part.publish()?
         } else {

@@ -111,6 +111,7 @@ fn each_complete_record(path: &Path, mut take: impl FnMut(&[u8]) -> Result<(), O
             "the last segment of the audit archive has an incomplete header; starting it again");
         return Ok(0);
     };
+
     loop {
         match scan.step().map_err(OpenError::io("reading", path))? {
             Step::Record(record) => {

@@ -31,6 +31,7 @@ impl Records {
                 self.open = None;
                 continue;
             }
+
             let index = scan.next;
             match scan.step().map_err(ArchiveError::io("reading", path))? {
                 Step::Record(_) if index < self.next => {}

@@ -148,6 +148,7 @@ impl Scan {
             _ if !fill(&mut self.source, &mut length[1..])? => return Ok(Step::Broken("a record is incomplete")),
             _ => {}
         }
+
         let length = u32::from_le_bytes(length);
         if length == FINISHED {
             return Ok(if self.next > self.end {
@@ -159,6 +160,7 @@ impl Scan {
         if length as usize > Archive::MAX_RECORD_BYTES || self.next > self.end {
             return Ok(Step::Broken("a record is malformed"));
         }
+
         let mut stored = [0; 4];
         if !fill(&mut self.source, &mut stored)? {
             return Ok(Step::Broken("a record is incomplete"));
@@ -172,6 +174,7 @@ impl Scan {
         if checksum(self.next, &record) != u32::from_le_bytes(stored) {
             return Ok(Step::Broken("a record does not match its checksum"));
         }
+
         self.next += 1;
         self.offset += (RECORD_HEAD + record.len()) as u64;
         Ok(Step::Record(record))
@@ -218,12 +221,14 @@ pub(super) fn record_in(
     let damaged = |what: &str| ArchiveError::Damaged { path: path.to_path_buf(), what: what.to_owned() };
     let position = usize::try_from(index - first).unwrap_or(usize::MAX);
     let offset = *offsets.get(position).ok_or_else(|| damaged("a record is missing"))?;
+
     let mut head = [0; RECORD_HEAD];
     file.read_exact_at(&mut head, offset).map_err(ArchiveError::io("reading", path))?;
     let length = u32::from_le_bytes([head[0], head[1], head[2], head[3]]) as usize;
     if length > Archive::MAX_RECORD_BYTES {
         return Err(damaged("a record is malformed"));
     }
+
     let mut record = vec![0; length];
     file.read_exact_at(&mut record, offset + RECORD_HEAD as u64).map_err(ArchiveError::io("reading", path))?;
     if record_head(index, &record) != head {

@@ -68,6 +68,7 @@ impl Appender {
         if committed.is_none() && batch.iter().all(nothing) {
             return Ok(None);
         }
+
         self.writer.begin();
         let mut offsets = encode(&mut self.writer, batch, committed);
         let mut begun = None;
@@ -80,9 +81,11 @@ impl Appender {
             begun = Some(self.write_to_next_file()?);
             BLOCK as u64
         };
+
         self.remember(batch, committed);
         self.commit += 1;
         self.prepare_next_file();
+
         let segment = self.active();
         let location = |(offset, length): (u64, u32)| RecordLocation { segment, length, offset: at + offset };
         Ok(Some(Committed { commit: self.commit, locations: offsets.into_iter().map(location).collect(), begun }))

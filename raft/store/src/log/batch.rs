@@ -207,6 +207,7 @@ fn frame_at(whole: &[u8], at: usize) -> Option<(Frame, usize)> {
     let (length, rest) = rest.split_first_chunk::<4>()?;
     let content = rest.get(..u32::from_le_bytes(*length) as usize)?;
     let next = at + 5 + content.len();
+
     let number = || content.try_into().ok().map(u64::from_le_bytes);
     let frame = match *kind {
         APPEND => {

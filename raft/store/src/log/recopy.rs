@@ -50,22 +50,26 @@ pub(super) fn open_checked(
     for left_over in [segment::spare_path(dir), segment::copy_path(dir)] {
         remove_if_there(&left_over).map_err(OpenError::io("removing", left_over))?;
     }
+
     let mut scanned = scan(dir, header, fault)?;
     let (sidecar, remembered) =
         Sidecar::open(dir, options.fault.clone()).map_err(OpenError::io("opening", Sidecar::path(dir)))?;
     if let Some(seen) = remembered.commit.filter(|seen| *seen > scanned.commit) {
         return Err(OpenError::RolledBack { found: scanned.commit, seen, dir: dir.to_path_buf() });
     }
+
     if remembered.copy {
         tracing::warn!(dir = %dir.display(), "last run ended with a disk failure; copying the log to a new file");
         scanned = copy_log(&scanned, dir, header, options)?;
         sidecar.reset(dir, scanned.commit).map_err(OpenError::io("writing", Sidecar::path(dir)))?;
     }
+
     if let Err(error) = settle_end(&mut scanned, dir, fault) {
         // After a failed sync the page cache may show data that the disk has lost.
         sidecar.demand_copy();
         return Err(error);
     }
+
     for number in std::mem::take(&mut scanned.stale) {
         let path = segment::path(dir, number);
         remove_if_there(&path).map_err(OpenError::io("removing", path))?;
@@ -129,14 +133,17 @@ pub(crate) fn hand_over(
         Some(block) if block.header == *new => scan(dir, new, options.fault.as_ref())?,
         _ => copy_log_for(dir, (old, new), record, vote, options)?,
     };
+
     if copied.last != Some(record.id) {
         let what = format!("its last record is not {}", record.id);
         return Err(OpenError::DamagedLog { what, dir: dir.to_path_buf() });
     }
+
     for number in copied.stale {
         let path = segment::path(dir, number);
         remove_if_there(&path).map_err(OpenError::io("removing", path))?;
     }
+
     let sidecar = || OpenError::io("writing", Sidecar::path(dir));
     let (file, _) = Sidecar::open(dir, options.fault.clone()).map_err(sidecar())?;
     file.reset(dir, copied.commit).map_err(sidecar())
@@ -157,10 +164,12 @@ fn copy_log_for(
         let what = format!("record {} does not follow its last record", record.id);
         return Err(OpenError::DamagedLog { what, dir: dir.to_path_buf() });
     }
+
     let values = Values { vote: Some(bytes::Bytes::copy_from_slice(vote)), ..scanned.values.clone() };
     let mut copy = Copy::of(&scanned, &values, dir, new, options)?;
     copy.record(record)?;
     copy.finish()?;
+
     let fresh = scan(dir, new, options.fault.as_ref())?;
     let first = scanned.index.first().unwrap_or(record.id.index);
     if (fresh.index.first(), fresh.last, &fresh.values) != (Some(first), Some(record.id), &values) {
@@ -219,6 +228,7 @@ impl<'a> Copy<'a> {
         let block = Block::new(log.end.block.number.saturating_add(1), *header);
         let mut copy = Self::begin(dir, block, log.commit + 1, options)?;
         copy.values(values)?;
+
         let mut failed = None;
         let all = log.index.all().each(|record| {
             if failed.is_none() {

@@ -74,6 +74,7 @@ pub(super) fn scan(dir: &Path, header: &Header, fault: Option<&FaultDisk>) -> Re
     if all_empty(dir, &numbers)? {
         return Err(OpenError::LogMissing { node: header.node, dir: dir.to_path_buf() });
     }
+
     // Read from the newest file down to one that voids everything before it.
     while let Some(number) = numbers.pop() {
         let segment = open(dir, number, header, fault)?;
@@ -84,6 +85,7 @@ pub(super) fn scan(dir: &Path, header: &Header, fault: Option<&FaultDisk>) -> Re
         }
     }
     segments.reverse();
+
     let mut replay = Replay { index: Index::default(), values: Values::default(), next: None, from_reset };
     let last = segments.len().saturating_sub(1);
     let mut end = None;
@@ -153,6 +155,7 @@ impl Replay {
         let reading = || OpenError::io("reading", segment::path(dir, block.number));
         let mut window = Window::new(&file).map_err(reading())?;
         let length = window.length();
+
         let mut at = BLOCK as u64;
         while let Some((head, whole)) = commit_at(&mut window, at, block.salt).map_err(reading())? {
             if self.next.is_some_and(|next| next != (head.commit, head.previous)) {
@@ -163,6 +166,7 @@ impl Replay {
             self.next = Some((head.commit + 1, head.checksum()));
             at += head.stored_length();
         }
+
         let torn = is_last && self.torn(&mut window, at, block.salt, dir)?;
         self.index.add_file(block.number, file.clone());
         let previous = self.next.map_or(0, |(_, previous)| previous);
@@ -208,6 +212,7 @@ impl Replay {
             }
             Ok(())
         })?;
+
         parsed.ok_or_else(|| damaged("a commit is malformed", dir))
     }
 

@@ -115,6 +115,7 @@ fn next_batch(shared: &Shared) -> Option<(Vec<Queued>, Option<LogId>)> {
     if view.queue.is_empty() && (view.unsaved.is_none() || shared.fatal.check().is_err()) {
         return None;
     }
+
     let mut committed = view.unsaved.take();
     let mut bytes = 0;
     let mut count = 0;
@@ -125,6 +126,7 @@ fn next_batch(shared: &Shared) -> Option<(Vec<Queued>, Option<LogId>)> {
         bytes += view.queue[count].operation.bytes();
         count += 1;
     }
+
     let rest = view.queue.split_off(count);
     Some((std::mem::replace(&mut view.queue, rest), committed))
 }
@@ -150,8 +152,10 @@ fn finish_commit(shared: &Shared, batch: &[Queued], written: Option<Committed>, 
         // This number is only a safeguard, and it may always be lower than the real one.
         tracing::warn!(%error, commit, "cannot note the commit number; a rollback of the disk may go undetected");
     }
+
     shared.commits.fetch_add(1, Ordering::Relaxed);
     shared.records.fetch_add(locations.len() as u64, Ordering::Relaxed);
+
     let unused = {
         let mut index = shared.index();
         if let Some(file) = begun {
@@ -160,6 +164,7 @@ fn finish_commit(shared: &Shared, batch: &[Queued], written: Option<Committed>, 
         update_index(&mut index, batch, locations);
         if appender.purged() { index.unused(appender.active()) } else { Vec::new() }
     };
+
     for number in unused {
         appender.remove(number);
     }

@@ -34,6 +34,7 @@ impl Token {
 fn finish(module: &Path, session: &Session, digest: &[u8]) -> Result<Vec<u8>, String> {
     // The library provides a session's handle only as text.
     let handle: CK_SESSION_HANDLE = session.to_string().parse().map_err(|_| "the session has no number".to_owned())?;
+
     // SAFETY: the session belongs to this module, which stays loaded. This call only increases its reference count.
     let library = unsafe { Pkcs11::new(module) }.map_err(|e| e.to_string())?;
     let get_functions = library.C_GetFunctionList.as_ref().map_err(ToString::to_string)?;
@@ -43,6 +44,7 @@ fn finish(module: &Path, session: &Session, digest: &[u8]) -> Result<Vec<u8>, St
     // SAFETY: after CKR_OK, it points to the module's function table, which lives as long as the module.
     let functions = if answer == CKR_OK { unsafe { functions.as_ref() } } else { None };
     let sign = functions.and_then(|functions| functions.C_Sign).ok_or("the module has no C_Sign")?;
+
     let (mut input, mut signature) = (digest.to_vec(), vec![0; LONGEST]);
     let input_length = CK_ULONG::try_from(input.len()).map_err(|e| e.to_string())?;
     let mut length = CK_ULONG::try_from(signature.len()).map_err(|e| e.to_string())?;
@@ -51,6 +53,7 @@ fn finish(module: &Path, session: &Session, digest: &[u8]) -> Result<Vec<u8>, St
     if answer != CKR_OK {
         return Err(format!("C_Sign answered {answer:#x}"));
     }
+
     signature.truncate(usize::try_from(length).map_err(|e| e.to_string())?);
     Ok(signature)
 }

@@ -121,11 +121,13 @@ impl TokenKey {
             Attribute::Extractable(true),
             Attribute::ValueLen(length.try_into()?),
         ];
+
         let call = Call::Ecdh1Derive(Ecdh1DeriveParams::new(EcKdf::null(), point));
         let session = lent.session();
         let derived = session.derive_key(&call, handle, &template)?;
         let read = session.get_attributes(derived, &[AttributeType::Value]);
         session.destroy_object(derived)?;
+
         let mut secret = Zeroizing::new(vec![0; length]);
         for attribute in read? {
             if let Attribute::Value(value) = attribute {

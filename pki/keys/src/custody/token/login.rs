@@ -52,6 +52,7 @@ impl Login {
             PinSource::Pad => return Ok(Pin::Pad),
             PinSource::From(source) => source,
         };
+
         let prompts = source == PassphraseSource::Prompt;
         let typed = self.typed.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let bytes = match typed {
@@ -61,6 +62,7 @@ impl Login {
                 source.obtain_pin(&self.token).map_err(|e| no_pin(e.to_string()))?
             }
         };
+
         let wrong = || TokenError::PinWrong { token: self.token.clone(), from: source.to_string(), last_try };
         if is_refused(&self.token, &bytes) || (last_try && !prompts) {
             return Err(wrong());

@@ -120,6 +120,7 @@ impl Module {
     pub(super) fn lend(self: &Arc<Self>, selector: &TokenSelector, login: &Login) -> Result<Lent, TokenError> {
         let deadline = Instant::now() + SESSION_TIMEOUT;
         let mut state = self.lock();
+
         loop {
             self.make_ready(&mut state)?;
             let epoch = state.epoch;
@@ -130,6 +131,7 @@ impl Module {
                     state.tokens.entry(selector.clone()).or_insert(Opened { slot, idle: Vec::new(), lent: 0 })
                 }
             };
+
             if opened.lent < SESSIONS {
                 let session = match opened.idle.pop() {
                     Some(session) => session,
@@ -139,6 +141,7 @@ impl Module {
                 let (selector, slot) = (selector.clone(), opened.slot);
                 return Ok(Lent { module: Arc::clone(self), selector, session: Some(session), epoch, slot });
             }
+
             state = self.wait(state, deadline, &selector.token)?;
         }
     }
@@ -193,6 +196,7 @@ impl Module {
                 }
             }
         }
+
         match found[..] {
             [slot] => Ok(slot),
             [] => {
@@ -242,11 +246,13 @@ impl Module {
         if !info.user_pin_initialized() {
             return Err(TokenError::PinNotSet { token: token() });
         }
+
         let pin = login.pin(info.protected_authentication_path(), info.user_pin_final_try())?;
         let answer = match &pin {
             Pin::Pad => session.login(user, None),
             Pin::Typed(bytes) => session.login_with_raw(user, &RawAuthPin::new(Box::new(bytes.to_vec()))),
         };
+
         match answer {
             Ok(()) | Err(Error::Pkcs11(RvError::UserAlreadyLoggedIn, _)) => {
                 login.accepted(pin);
@@ -274,16 +280,19 @@ impl Module {
         while state.epoch == epoch && state.tokens.values().any(|opened| opened.lent > 0) {
             state = self.wait(state, deadline, token)?;
         }
+
         if state.epoch != epoch {
             return Ok(true);
         }
         if state.reset.is_some_and(|at| at.elapsed() < BETWEEN_RESETS) {
             return Ok(false);
         }
+
         // Close the sessions first. Later, their numbers may refer to sessions of others.
         state.tokens.clear();
         state.ready = false;
         state.epoch += 1;
+
         // This fails if the library is not initialised, which is fine.
         let _ = self.context.clone().finalize();
         self.make_ready(&mut state)?;

@@ -73,6 +73,7 @@ pub(super) fn look(session: &Session, handle: ObjectHandle) -> Result<KeyAttribu
         AttributeType::Extractable,
         AttributeType::EcPoint,
     ];
+
     // The key counts as extractable unless the token reports otherwise.
     let mut attributes = KeyAttributes { extractable: true, ..KeyAttributes::default() };
     for attribute in session.get_attributes(handle, &wanted)? {

@@ -107,6 +107,7 @@ impl Token {
             verb: "creating a key",
             reason: "the system's random source failed".to_owned(),
         })?;
+
         let agrees = label == KeyLabel::Sealing;
         let common = [
             Attribute::Token(true),
@@ -134,10 +135,12 @@ impl Token {
             Attribute::Decrypt(false),
             Attribute::Unwrap(false),
         ]);
+
         let lent = self.module.lend(&self.selector, &self.login)?;
         let session = self.module.open_to_write(&lent, &self.login)?;
         let (public, private) =
             session.generate_key_pair(&Call::EccKeyPairGen, &public, &private).map_err(|e| failed(&e))?;
+
         let attributes = objects::look(&session, private).map_err(|e| failed(&e))?;
         if let Some(why) = attributes.weakness() {
             // The token ignored the attributes, so remove the key again.
@@ -193,6 +196,7 @@ impl Token {
         if !agrees && !attributes.signs {
             return Err(self.wrong_type(uri, attributes, "a key that may sign (CKA_SIGN)"));
         }
+
         match attributes.weakness() {
             None => Ok(()),
             Some(why) => Err(TokenError::Unprotected { token: self.uri.token.clone(), key: name(uri), why }),
@@ -224,6 +228,7 @@ impl Token {
         let mut template = Vec::new();
         template.extend(uri.object.as_ref().map(|label| Attribute::Label(label.clone().into_bytes())));
         template.extend(uri.id.clone().map(Attribute::Id));
+
         let found = objects::private_keys(lent.session(), &template).map_err(fault)?;
         let token = self.uri.token.clone();
         match found[..] {

@@ -90,6 +90,7 @@ impl TokenUri {
 
     fn set(&mut self, name: &str, value: &str, query: bool) -> Result<(), TokenUriError> {
         let refuse = |why| TokenUriError::Attribute { name: name.chars().take(40).collect(), why };
+
         match (query, name) {
             (false, "token") if !self.token.is_empty() => Err(TokenUriError::Twice { name: "token" }),
             (false, "token") => {
@@ -192,6 +193,7 @@ impl fmt::Display for TokenUri {
             // RFC 7512, 2.3: every byte of the id is encoded.
             id.iter().try_for_each(|byte| write!(f, "%{byte:02X}"))?;
         }
+
         let module = self.module.as_ref().map(|path| ("module-path", path.display().to_string()));
         let pin = self.pin.as_ref().map(|pin| ("pin-source", pin.to_string()));
         for (number, (name, value)) in module.into_iter().chain(pin).enumerate() {

@@ -56,6 +56,7 @@ impl CommandContext<'_> {
         if orders.open_months.is_empty() && !matches!(self.author.statement.command, Command::Order { .. }) {
             return;
         }
+
         let mut names = BTreeSet::new();
         let mut add = |workload: &WorkloadName| names.extend(orders.sharing.of(workload).update(workload.clone()));
         for event in &self.events {
@@ -72,6 +73,7 @@ impl CommandContext<'_> {
                 _ => {}
             }
         }
+
         names.iter().for_each(|name| self.settle_meter(name));
     }
 
@@ -83,6 +85,7 @@ impl CommandContext<'_> {
         if meter.as_ref() == before {
             return;
         }
+
         let is_first = running.is_none() && order.activated == Some(self.now);
         let mut statement = running.unwrap_or_else(|| empty_statement(order, self.now));
         statement.advance(self.now);
@@ -142,6 +145,7 @@ impl CommandContext<'_> {
             OrderState::Retained => (Some(order.since), order.until),
             _ => return None,
         };
+
         let own = self.state.living(&order.name).ok();
         let copies = self.state.copies_of(&order.name);
         let count = |roles: &[CopyRole]| copies.iter().filter(|copy| roles.contains(&copy.role)).count() as u64;
@@ -152,6 +156,7 @@ impl CommandContext<'_> {
             Some(before) if own.is_none() && !order.serves(self.now) => before.storage_bytes,
             _ => amounts.storage_bytes.saturating_mul(storing),
         };
+
         Some(Meter {
             version: order.version.clone(),
             plan: order.plan.clone(),
@@ -221,6 +226,7 @@ impl CommandContext<'_> {
         if order.activated.is_none() || (month.is_none() && order.state.is_final()) {
             return Err(super::not_possible(order));
         }
+
         let running = self.state.running_statement(&order.name, self.now);
         let mut running = running.unwrap_or_else(|| empty_statement(order, self.now));
         let corrects = month.filter(|month| *month != running.month);
@@ -228,6 +234,7 @@ impl CommandContext<'_> {
         if billed == quantity.millionths() {
             return Ok(Accepted::Unchanged { version: self.existing::<ServiceOrder>(&order.name)?.version });
         }
+
         line.corrects = corrects;
         let at = running.lines.iter().rposition(|one| {
             (&one.unit, one.corrects, &one.provider, &one.version, &one.plan)
@@ -240,6 +247,7 @@ impl CommandContext<'_> {
                 running.lines.push(StatementLine { measure: Measure(quantity.millionths() - billed), ..line });
             }
         }
+
         self.put_statement(running);
         Ok(self.changed())
     }
@@ -258,6 +266,7 @@ impl CommandContext<'_> {
             (month < running.month).then(|| self.state.tables.statements.range(key(month)..key(running.month)));
         let all: Vec<&MonthlyStatement> =
             earlier.into_iter().flatten().map(|(_, held)| &held.value).chain([running]).collect();
+
         let first = all.first().filter(|first| first.month == month).ok_or_else(missing)?;
         let reported = first.lines.iter().filter(|line| {
             Unit::named(&line.unit).is_none() && line.corrects.is_none() && line.provider == running.provider
@@ -270,6 +279,7 @@ impl CommandContext<'_> {
             let units = if units.is_empty() { "-".to_owned() } else { Vec::from_iter(units).join(", ") };
             invalid("unit", phrase::unit_not_reported(unit, units))
         })?;
+
         let lines =
             all.iter().flat_map(|one| one.lines.iter().filter(|line| line.corrects.unwrap_or(one.month) == month));
         let own = lines.filter(|line| line.unit == *unit && line.provider == running.provider);

@@ -75,6 +75,7 @@ impl CommandContext<'_> {
     pub(crate) fn end_orders_of(&mut self, organisations: &BTreeSet<OrgName>) {
         let names: BTreeSet<OrderName> =
             organisations.iter().flat_map(|one| self.state.index.orders.open.of(one)).collect();
+
         for name in &names {
             let Some(order) = self.state.open_order(name) else { continue };
             let has_provider = self.is_member(&order.provider);

@@ -41,6 +41,7 @@ impl Serialize for WorkloadSpec {
         if serializer.is_human_readable() {
             return Self::serialize(self, serializer);
         }
+
         let mode = match self.mode {
             _ if self.has_data_or_names() => {
                 StoredMode::Served(self.mode.clone(), Cow::Borrowed(&self.data), Cow::Borrowed(&self.names))
@@ -48,6 +49,7 @@ impl Serialize for WorkloadSpec {
             Mode::Exclusive { fence } => StoredMode::Exclusive(fence),
             Mode::Parallel { copies } => StoredMode::Parallel(copies),
         };
+
         let stored = Stored {
             requirements: Cow::Borrowed(&self.requirements),
             mode,
@@ -71,12 +73,14 @@ impl<'de> Deserialize<'de> for WorkloadSpec {
         if deserializer.is_human_readable() {
             return Self::deserialize(deserializer);
         }
+
         let stored = Stored::deserialize(deserializer)?;
         let (mode, data, names) = match stored.mode {
             StoredMode::Exclusive(fence) => (Mode::Exclusive { fence }, None, Vec::new()),
             StoredMode::Parallel(copies) => (Mode::Parallel { copies }, None, Vec::new()),
             StoredMode::Served(mode, data, names) => (mode, data.into_owned(), names.into_owned()),
         };
+
         Ok(Self {
             requirements: stored.requirements.into_owned(),
             mode,

@@ -78,6 +78,7 @@ impl Timing {
             backoff: "100ms 200ms 400ms ...2s".to_owned(),
             ..Config::default()
         };
+
         config.validate().map_err(|e| TimingError(e.to_string()))
     }
 }

@@ -117,6 +117,7 @@ pub(crate) fn write(image: &Image, before: Option<&State>, snapshot: &Snapshot) 
 /// Reads the state in the image, or `None` if there is none.
 fn read(image: &Image, federation: &FederationId) -> io::Result<Option<Snapshot>> {
     let (mut meta, mut restore, mut record) = (None, Restore::new(), Vec::new());
+
     image.read(|name, version, rest| {
         if version != VERSION {
             return Err(io::Error::other(format!(
@@ -127,11 +128,13 @@ fn read(image: &Image, federation: &FederationId) -> io::Result<Option<Snapshot>
             meta = Some(codec::decode_meta(rest).map_err(io::Error::other)?);
             return Ok(());
         }
+
         record.clear();
         record.extend_from_slice(name);
         record.extend_from_slice(rest);
         restore.push(&record).map_err(io::Error::other)
     })?;
+
     let Some(meta) = meta else { return Ok(None) };
     let state = restore.finish().map_err(io::Error::other)?;
     stream::check(&state, &meta, federation)?;
@@ -148,6 +151,7 @@ fn newest(dir: &Path, federation: &FederationId) -> io::Result<Option<(SnapshotM
     paths.retain(|path| path.extension().is_some_and(|kind| kind == "snap"));
     // The names begin with the index in fixed width.
     paths.sort_unstable();
+
     let mut damaged = None;
     for path in paths.iter().rev() {
         match stream::read(path, federation) {

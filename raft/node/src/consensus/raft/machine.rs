@@ -88,6 +88,7 @@ impl Machine {
                 LogEntry::Founding { membership: &members, directive }
             }
         };
+
         let applied = self.state.apply(at, content, &*self.local.verifier);
         if let Some(format) = applied.unknown_format.filter(|format| *format > self.local.known_format()) {
             // The entry is not applied, and this error stops Raft. After an update the node continues here.
@@ -103,6 +104,7 @@ impl Machine {
             self.local.raise(Alarm::UnauthorisedEntry { index, leader, what: refusal.to_string() });
             return Err(error);
         }
+
         self.applied = Some(entry.log_id);
         self.outputs.archive.append(at.index, &applied.record.to_bytes()).map_err(io::Error::other)?;
         if let Some(alarm) = &applied.alarm {
@@ -117,10 +119,12 @@ impl Machine {
                 }
             });
         }
+
         if matches!(applied.outcome, Some(Outcome::Refused(_))) {
             self.local.counters.refused_by_apply.add(1);
         }
         self.local.counters.entries_applied.add(1);
+
         let transport = |event: &StateEvent| {
             matches!(event.object, Object::Site(_) | Object::Node(_) | Object::Federation(_) | Object::CryptoProfile(_))
         };

@@ -155,6 +155,7 @@ impl NetStreamAppend<Types> for Client {
                 let none: BoxStream<'s, _> = Box::pin(futures::stream::empty());
                 return Ok(none);
             };
+
             #[cfg(feature = "tamper")]
             let (local, target) = (self.peers.local().clone(), self.target);
             let requests = futures::stream::once(async move { first }).chain(input);
@@ -164,9 +165,11 @@ impl NetStreamAppend<Types> for Client {
                 let message = super::tamper::outgoing(&local, target, message);
                 message
             });
+
             let mut client = self.peers.raft(self.target);
             let request = self.peers.request(self.target, requests, None);
             let replies = client.append(request).await.map_err(|status| self.failed(&status))?.into_inner();
+
             let this = &*self;
             let replies: BoxStream<'s, _> = Box::pin(replies.map(move |reply| match reply {
                 Ok(reply) => wire::read_append_reply(&reply).map_err(|e| RPCError::Unreachable(garbled(&e))),
@@ -192,6 +195,7 @@ impl NetSnapshot<Types> for Client {
         let sent = self.sending.begin(self.target.0, &snapshot);
         let meta = super::codec::encode_meta(&snapshot.meta).into();
         let mut head = proto::SnapshotHead { vote: Some(wire::vote(&vote)), meta, offset: 0 };
+
         let mut client = self.peers.raft(self.target);
         let question = self.peers.request(self.target, head.clone(), Some(ASK));
         head.offset = match client.reached(question).await {
@@ -205,6 +209,7 @@ impl NetSnapshot<Types> for Client {
                 return Err(unreachable(&status).into());
             }
         };
+
         let offset = head.offset;
         sent.reached(offset);
         let parts = parts(head, snapshot);
@@ -218,6 +223,7 @@ impl NetSnapshot<Types> for Client {
             super::tamper::delay_snapshot(self.peers.local(), last).await;
             client.snapshot(request).await
         };
+
         tokio::select! {
             closed = cancel => Err(closed.into()),
             () = broken => Err(Unreachable::<Types>::from_string("a test broke the connection").into()),

@@ -40,6 +40,7 @@ pub(crate) fn write<E>(
     let mut piece = MAGIC.to_vec();
     [at.term, at.node, at.index].iter().for_each(|part| piece.extend(part.to_le_bytes()));
     put(&mut piece, &meta);
+
     let (mut hash, mut length) = (Context::new(&SHA256), 0);
     for record in state.records() {
         put(&mut piece, &record);
@@ -49,6 +50,7 @@ pub(crate) fn write<E>(
             give(std::mem::replace(&mut piece, Vec::with_capacity(2 * PIECE)))?;
         }
     }
+
     piece.extend(length.to_le_bytes());
     hash.update(&piece);
     piece.extend_from_slice(hash.finish().as_ref());
@@ -86,6 +88,7 @@ impl Incoming {
     pub(crate) fn push(&mut self, piece: &[u8]) -> io::Result<()> {
         self.held.extend_from_slice(piece);
         self.received += piece.len() as u64;
+
         let mut at = 0;
         if self.meta.is_none() {
             let Some(meta) = self.held.get(BEGIN - 4..).map(part).transpose()?.flatten() else { return Ok(()) };
@@ -95,6 +98,7 @@ impl Incoming {
             at = BEGIN + meta.len();
             self.meta = Some(codec::decode_meta(meta).map_err(io::Error::other)?);
         }
+
         while !self.restore.is_whole()
             && let Some(record) = part(&self.held[at..])?
         {
@@ -102,6 +106,7 @@ impl Incoming {
             at += 4 + record.len();
             self.length += 4 + record.len() as u64;
         }
+
         self.hash.update(&self.held[..at]);
         self.held.drain(..at);
         Ok(())

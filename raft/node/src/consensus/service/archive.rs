@@ -37,10 +37,12 @@ fn send(archive: &Archive, first: u64, last: u64, sender: &Sender) {
         // The caller may have cancelled the call.
         let _ = sender.blocking_send(Err(Status::new(code, error.to_string())));
     };
+
     let records = match archive.read(first..last.saturating_add(1)) {
         Ok(records) => records,
         Err(error) => return fail(&error),
     };
+
     let (mut piece, mut bytes) = (Vec::new(), 0);
     for record in records {
         let (_, record) = match record {
@@ -56,6 +58,7 @@ fn send(archive: &Archive, first: u64, last: u64, sender: &Sender) {
             }
         }
     }
+
     if !piece.is_empty() {
         let _ = sender.blocking_send(Ok(proto::FetchReply { records: piece }));
     }

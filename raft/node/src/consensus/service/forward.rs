@@ -37,6 +37,7 @@ impl Calls for ForwardService {
                 envelopes.len()
             )));
         }
+
         let leads = self.raft.current_leader().await == Some(self.local.id.0);
         // One task for each envelope, so that signatures are checked in parallel.
         let submit = |envelope: &bytes::Bytes| {
@@ -47,6 +48,7 @@ impl Calls for ForwardService {
                 if leads { submitter.submit_once(envelope).await } else { Err(SubmitError::NoLeader) }
             })
         };
+
         let results = join_all(envelopes.iter().map(submit)).await;
         let lost = |_| Err(SubmitError::OutcomeUnknown { why: "the leader stopped handling it".to_owned() });
         let results = results.into_iter().map(|joined| joined.unwrap_or_else(lost));

@@ -116,6 +116,7 @@ impl Intake {
         if !self.local.defends(Defence::Stamp) {
             return Ok(());
         }
+
         let time = self.local.federation_time();
         for entry in &part.entries {
             let Body::Command(command) = &entry.payload.body else { continue };
@@ -138,6 +139,7 @@ impl Intake {
         if !self.local.defends(Defence::Membership) {
             return Ok(Verdict::Append);
         }
+
         // Appends are split, so only the first entry can be a membership.
         let Some(entry) = part.entries.first() else { return Ok(Verdict::Append) };
         let proposed = match &entry.payload.body {
@@ -147,6 +149,7 @@ impl Intake {
         if self.lacks_previous(part).await? {
             return Ok(Verdict::Probe);
         }
+
         let (basis, index) = (entry.payload.basis, entry.log_id.index);
         let known = self.at(index).await?.known;
         let state = self.local.published.state();
@@ -155,9 +158,11 @@ impl Intake {
         if known == Some(entry.log_id) || in_snapshot {
             return Ok(Verdict::Append); // It was checked when it arrived first.
         }
+
         if !self.local.published.wait_for(basis, HOLD).await {
             return Err(PeerRefusal::BasisNotApplied { basis, applied: self.local.published.index() });
         }
+
         if let Body::Founding { membership, directive } = &entry.payload.body {
             let state = self.local.published.state();
             return match state.vet_founding(&to_machine(membership), directive, &*self.local.verifier) {
@@ -169,6 +174,7 @@ impl Intake {
                 }
             };
         }
+
         let current = to_machine(self.at(index).await?.members.membership());
         match self.local.published.state().vet_membership(&current, &to_machine(proposed), basis) {
             Ok(()) => Ok(Verdict::Append),

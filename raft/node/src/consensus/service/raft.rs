@@ -150,6 +150,7 @@ impl Feeding {
                     Verdict::Probe => AppendEntries { entries: Vec::new(), ..part },
                 }));
             }
+
             let Some(request) = self.incoming.next().await else { return Ok(None) };
             #[cfg(feature = "tamper")]
             if self.intake.local.tamper.ignores_leader() {
@@ -210,6 +211,7 @@ impl Calls for RaftService {
     ) -> Result<Response<Self::AppendStream>, Status> {
         let peer = self.gate.admit(&request, Service::Raft)?;
         self.may_take_part()?;
+
         let refused = Arc::new(Mutex::new(None));
         let feeding = Feeding {
             incoming: request.into_inner(),
@@ -224,6 +226,7 @@ impl Calls for RaftService {
             },
             refused: refused.clone(),
         };
+
         let input = futures::stream::unfold(feeding, Feeding::next);
         let output = self.raft.stream_append(input).map(|result| match result {
             Ok(result) => Ok(wire::append_reply(&result)),
@@ -247,11 +250,13 @@ impl Calls for RaftService {
         };
         let vote = wire::read_vote(head.vote.as_ref()).map_err(|e| malformed(&e))?;
         self.check_speaker(peer, &vote)?;
+
         let known = self.raft.metrics().borrow_watched().vote;
         if known > vote {
             // The sender is no longer the leader. Answer before it sends the rest.
             return Ok(Response::new(proto::SnapshotReply { vote: Some(wire::vote(&known)) }));
         }
+
         let busy = |_| Status::unavailable("this node is already receiving another snapshot");
         let mut begun = self.receiving.clone().try_lock_owned().map_err(busy)?;
         let meta = codec::decode_meta(&head.meta).map_err(|e| malformed(&e))?;
@@ -263,6 +268,7 @@ impl Calls for RaftService {
                 "this node needs another part of the snapshot; continue from the offset that it reports",
             ));
         }
+
         while let Some(part) = parts.message().await? {
             let Some(Part::Data(data)) = part.part else {
                 return Err(malformed(&"a part of the snapshot contains no data"));
@@ -277,10 +283,12 @@ impl Calls for RaftService {
             begun = tokio::task::spawn_blocking(push).await.map_err(|e| stopped(&e))?.map_err(|e| malformed(&e))?;
             self.local.published.touch();
         }
+
         let Some((_, incoming)) = begun.take() else { return Err(malformed(&"the snapshot is empty")) };
         let (federation, durable) = (self.local.federation, self.durable.clone());
         let taken = tokio::task::spawn_blocking(move || take(incoming, &meta, &federation, &durable)).await;
         let snapshot = taken.map_err(|e| stopped(&e))??;
+
         // The call shows the state to readers, who expect a count that includes it.
         self.local.counters.snapshots_installed.add(1);
         let reply = self.raft.install_full_snapshot(vote, snapshot).await.map_err(|e| stopped(&e))?;

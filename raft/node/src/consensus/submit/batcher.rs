@@ -35,6 +35,7 @@ impl Batcher {
     pub(super) async fn run(self, mut line: mpsc::Receiver<Waiting>) {
         let mut batch = Vec::new();
         let mut held: Option<Waiting> = None;
+
         loop {
             // Wait for the permit first. Meanwhile more envelopes gather for the batch.
             let Ok(permit) = self.permits.clone().acquire_owned().await else { return };
@@ -45,6 +46,7 @@ impl Batcher {
                     None => return,
                 },
             };
+
             let mut bytes = first.envelope.len();
             batch.push(first);
             while batch.len() < BATCH {
@@ -56,6 +58,7 @@ impl Batcher {
                 }
                 batch.push(next);
             }
+
             self.dispatch(std::mem::take(&mut batch), permit).await;
         }
     }
@@ -78,6 +81,7 @@ impl Batcher {
             batch.into_iter().for_each(|waiting| waiting.finish(Err(error.clone())));
             return;
         }
+
         // Applying entries ensures increasing times. If the leader did so itself, its timestamps would stay wrong after
         // its clock was corrected.
         let stamp = self.stamp();
@@ -85,6 +89,7 @@ impl Batcher {
         let commands: Vec<Command> = batch.iter().map(|waiting| Command(command(waiting).to_bytes().into())).collect();
         self.local.counters.submit_batches.add(1);
         self.local.counters.submitted.add(commands.len() as u64);
+
         let results = self.raft.client_write_many(commands).await;
         let local = self.local.clone();
         tokio::spawn(async move {

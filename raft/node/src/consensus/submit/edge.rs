@@ -48,6 +48,7 @@ impl Edge {
         let malformed = |reason: String| Refusal::Malformed { reason: Phrase::Text(reason) };
         let envelope = Envelope::from_bytes(bytes).map_err(|e| malformed(e.to_string()))?;
         let statement = Statement::from_payload(&envelope.payload).map_err(|e| malformed(e.to_string()))?;
+
         let federation = &state.federation().value;
         if statement.federation != federation.id {
             return Err(Refusal::WrongFederation { found: statement.federation });
@@ -55,11 +56,13 @@ impl Edge {
         if statement.generation != federation.generation {
             return Err(Refusal::WrongGeneration { found: statement.generation, current: federation.generation });
         }
+
         let key = envelope.key;
         let registered = &state.key(&key).ok_or(Refusal::UnknownKey { key })?.value;
         if registered.revoked || self.directive_store.distrusts_key(&key) {
             return Err(Refusal::KeyRevoked { key });
         }
+
         let (Authentication::Direct { signature } | Authentication::Batch { signature, .. }) = &envelope.authentication
         else {
             return Err(Refusal::NotEnabled { what: phrase::passkey_authors() });
@@ -68,6 +71,7 @@ impl Edge {
         if !is_fixed || !self.local.verifier.verify_envelope(&registered.key, &envelope) {
             return Err(Refusal::BadSignature { key });
         }
+
         State::check_statement_form(&envelope, &statement)?;
         // Replicas would only report the envelope as malformed. Here the author gets a helpful reason.
         if let Some(format) = state.lacks_format(&statement.command) {

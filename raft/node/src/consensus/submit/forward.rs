@@ -26,9 +26,11 @@ impl Forward {
             batch.into_iter().for_each(|waiting| waiting.finish(Err(SubmitError::NoLeader)));
             return;
         };
+
         self.local.counters.forwarded.add(batch.len() as u64);
         let message = proto::SubmitRequest { envelopes: batch.iter().map(|w| w.envelope.clone()).collect() };
         let request = self.peers.request(leader, message, Some(OUTCOME_WAIT));
+
         match self.peers.forward(leader).submit(request).await {
             Ok(reply) => {
                 let mut results = reply.into_inner().results.into_iter();

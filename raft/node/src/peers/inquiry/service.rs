@@ -30,6 +30,7 @@ impl Calls for InquiryService {
                 "this node is answering too many questions; retry in a few seconds",
             ));
         };
+
         let question = request.into_inner().question;
         if question.len() > MAX_QUESTION {
             return Err(Status::invalid_argument(format!("the question is too long: {} bytes", question.len())));
@@ -37,6 +38,7 @@ impl Calls for InquiryService {
         let Some(inquiries) = self.inquiries.get() else {
             return Err(Status::unavailable("this node cannot answer questions yet"));
         };
+
         // Copy it, because a slice would keep the buffer of the whole call in memory.
         let question = bytes::Bytes::copy_from_slice(&question);
         let answer = inquiries.answer(from, question).await.map_err(Status::invalid_argument)?;
