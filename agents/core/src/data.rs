@@ -152,8 +152,10 @@ mod tests {
             "spec": { "storageClassName": "fast", "resources": { "requests": { "storage": "1Gi" } } },
             "status": { "phase": "Bound", "capacity": { "storage": "2Gi" } } });
         let workload = "kfz".parse().unwrap();
+
         let data = WorkloadData::of(&workload, &observed(namespace(4, true)), &[claim]).unwrap();
         assert_eq!((data.epoch, data.closed.as_deref(), &data.removing), (4, Some("2026-11-22T16:04:31Z"), &None));
+
         let text = |text: &str| Some(text.to_owned());
         let database = DataObject {
             kind: "Cluster".to_owned(),

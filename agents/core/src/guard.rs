@@ -73,6 +73,7 @@ fn copier(settings: &Settings) -> Value {
             "seccompProfile": { "type": "RuntimeDefault" },
         },
     });
+
     if let Some(user) = settings.guard_user {
         copier["securityContext"]["runAsUser"] = user.into();
     }

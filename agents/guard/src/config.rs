@@ -166,6 +166,7 @@ mod tests {
             variables.remove(name);
             assert_eq!(read(&variables).unwrap_err(), ConfigError::Missing(name));
         }
+
         let wrong = [
             (WORKLOAD, "Register"),
             (EPOCH, "-1"),
@@ -182,6 +183,7 @@ mod tests {
             variables.insert(name, value.to_owned());
             assert!(matches!(read(&variables), Err(ConfigError::Bad { name: at, .. }) if at == name), "{name}={value}");
         }
+
         let nothing = Config::read(|name| good().get(name).cloned(), false, Vec::new());
         assert_eq!(nothing.unwrap_err(), ConfigError::NoCommand);
     }

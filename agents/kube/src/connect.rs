@@ -269,6 +269,7 @@ mod tests {
     fn unsafe_kubeconfig_is_refused() {
         let https = "{server: 'https://10.0.0.1:6443'}";
         check(&file("{token: t}", https), false).unwrap();
+
         let bad = [
             ("{exec: {apiVersion: client.authentication.k8s.io/v1, command: sh}}", https, "exec"),
             ("{auth-provider: {name: gcp, config: {}}}", https, "auth-provider"),
@@ -292,6 +293,7 @@ mod tests {
         for good in ["10.0.0.1:6443", "127.0.0.1:6443", "[fd00::1]:6443", "api.example", "k8s-1.land.example:6443"] {
             check(&file("{token: t}", &format!("{{server: 'https://{good}'}}")), false).unwrap();
         }
+
         let bad = [
             "169.254.169.254",
             "[::ffff:169.254.169.254]",

@@ -86,9 +86,11 @@ async fn broken_kind_does_not_hide_others() {
     server.says_always("GET", "/apis/monitoring.example/v1alpha1/namespaces/register/scrapeconfigs", list(&[item]));
     let things = "/apis/broken.example/v1/namespaces/register/things";
     server.says_always("GET", things, refusal(500, "conversion webhook failed"));
+
     let driver = driver(&server);
     let wanted =
         [(name("register"), [ObjectKey::new("broken.example/v1", "Thing", Some("register"), "a")].into())].into();
+
     for _ in 0..2 {
         let seen = driver.observe(&wanted).await.unwrap().remove(&name("register")).unwrap();
         assert!(seen.objects.keys().map(|key| key.kind.kind.as_str()).eq(["ScrapeConfig"]), "{:?}", seen.objects);
@@ -97,6 +99,7 @@ async fn broken_kind_does_not_hide_others() {
         assert_eq!(unread, [("Thing", true)]);
     }
     assert!(server.asked("GET", things).len() <= 4, "a broken kind must be skipped for a while");
+
     // Control: kinds that Kubernetes serves itself are needed for every decision.
     server.says_always("GET", "/api/v1/namespaces/register/configmaps", refusal(500, "etcd"));
     let settings = ObjectKey::new("v1", "ConfigMap", Some("register"), "settings");
@@ -143,13 +146,16 @@ async fn missing_impersonation_right_is_granted() {
     server.says("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", Answer::Json(review));
     let binding = "/apis/rbac.authorization.k8s.io/v1/namespaces/register/rolebindings/verbund-impersonation";
     server.says("PATCH", binding, Answer::Json(json!({})));
+
     driver(&server).apply(&name("register"), &config_map("register")).await.unwrap();
+
     let applied = server.asked("PATCH", path);
     assert_eq!(applied.len(), 3);
     for request in &applied {
         assert_eq!(request.acts_as.as_deref(), Some("system:serviceaccount:register:verbund-agent"));
         assert!(request.query.contains("fieldManager=verbund") && request.query.contains("force=true"));
     }
+
     let bound = server.asked("PATCH", binding);
     assert_eq!(bound.len(), 1);
     assert_eq!(bound[0].acts_as, None, "the agent must create the binding with its own rights");
@@ -258,6 +264,7 @@ async fn broken_watch_resumes_at_its_last_version() {
     };
     server.says("WATCH", "/api/v1/pods", Answer::Lines(vec![pod("21")]));
     server.says("WATCH", "/api/v1/pods", Answer::Lines(vec![pod("34")]));
+
     let driver = driver(&server);
     let followed = async {
         loop {
@@ -269,6 +276,7 @@ async fn broken_watch_resumes_at_its_last_version() {
         }
     };
     let watches = tokio::time::timeout(Duration::from_secs(60), followed).await.unwrap();
+
     assert!(watches.iter().any(|watch| watch.query.contains("resourceVersion=21")), "{watches:?}");
     assert_eq!(server.asked("GET", "/api/v1/pods").len(), 1, "the pods must not be listed again");
 }

@@ -184,11 +184,13 @@ async fn served() -> Served {
         ..Desired::nothing(cluster("one"))
     };
     let desk = Arc::new(Scripted { desired: watch::Sender::new(desired), calls: Mutex::default() });
+
     let node = site.identity(Subject::Node(NodeId::mint(0, 1)));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let trust = trust(&[&site, &stranger]);
     let acceptor = Acceptor::start(listener, Listener::Admin, trust, &node, Limits::default()).unwrap();
     let address = acceptor.local_addr().into();
+
     let questions = Questions::new();
     let incoming = acceptor.map(|accepted| Ok::<_, std::io::Error>(accepted.stream));
     let (serving, own, asked) = (desk.clone(), site.domain.clone(), questions.clone());
@@ -225,11 +227,13 @@ async fn watch_delivers_changes_of_the_desired_state() {
     let served = served().await;
     let link = served.link(served.site.agent("one"));
     let mut watch = link.watch(cluster("one"), &BTreeSet::from([workload("old")])).await.unwrap();
+
     let first = watch.next().await.unwrap();
     assert!(first.first);
     assert_eq!((first.desired.index, first.desired.lease.unwrap().generation), (10, 1));
     assert_eq!(first.changed, BTreeSet::from([workload("a")]));
     assert_eq!(served.calls(), ["read {\"old\"} one"]);
+
     served.desk.desired.send_modify(|desired| {
         desired.index = 12;
         desired.lease = None;
@@ -284,6 +288,7 @@ async fn only_agents_of_the_site_may_call() {
     let served = served().await;
     let node = served.site.identity(Subject::Node(NodeId::mint(0, 2)));
     let user = served.site.identity(Subject::User(verbund_model::UserId::new("u").unwrap()));
+
     for identity in [node, user, served.stranger.agent("one")] {
         let who = identity.id();
         // The client trusts both sites, so that the refusal comes from the server.
@@ -297,6 +302,7 @@ async fn only_agents_of_the_site_may_call() {
         assert!(refused.is_err(), "{who}");
     }
     assert_eq!(served.calls(), [""; 0]);
+
     // Control: an agent of the site may call.
     assert!(served.link(served.site.agent("one")).sessions().await.is_ok());
 }
@@ -317,11 +323,13 @@ async fn caller_without_certificate_may_only_request_one() {
         csr: "CSR".to_owned(),
         signature: Vec::new(),
     };
+
     let link = dial(pinned.clone());
     let certified = Certified { chain: vec![vec![1]], anchor: vec![2], anchors: vec![vec![2], vec![3]] };
     assert_eq!(link.certify(&request).await.unwrap(), certified);
     assert!(matches!(link.sessions().await, Err(LinkError::Refused(_))));
     assert_eq!(served.calls(), ["certify CSR"]);
+
     let other = Pinned { pin: Pin::of_certificate(&served.stranger.anchor).unwrap(), ..pinned };
     assert!(matches!(dial(other).certify(&request).await, Err(LinkError::Unreachable(_))));
 }
@@ -338,6 +346,7 @@ async fn daemon_gets_answers_from_the_agent() {
         previous: false,
     });
     assert_eq!(served.questions.ask(&cluster("one"), &query).await, Err(QueryError::NotHere(cluster("one"))));
+
     let link = served.link(served.site.agent("one"));
     let mut questions = link.questions().await.unwrap();
     let answers = questions.answers();
@@ -355,9 +364,11 @@ async fn daemon_gets_answers_from_the_agent() {
             answers.answer(number, answer).await;
         }
     });
+
     assert_eq!(served.questions.ask(&cluster("one"), &query).await, Ok(found));
     let failed = served.questions.ask(&cluster("one"), &Question::Events(workload("a"))).await;
     assert!(matches!(failed, Err(QueryError::Failed { reason, .. }) if reason == "no events"));
+
     // The agent has announced that it supports this question.
     let data = served.questions.ask(&cluster("one"), &Question::Data(workload("a"))).await;
     assert_eq!(data, Ok(AgentAnswer::Data(Vec::new())));

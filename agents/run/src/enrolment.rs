@@ -233,6 +233,7 @@ mod tests {
             (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let passphrase = Passphrase::new("a passphrase of some length").unwrap();
         let parameters = KdfParameters { memory_kib: 8 * 1024, passes: 1, lanes: 1 };
+
         let hand_in = |made: &Path, enrolment: &Enrolment| {
             let public = Enrolment::make_key(made, &passphrase, parameters).unwrap();
             enrolment.write(made).unwrap();
@@ -243,19 +244,23 @@ mod tests {
             }
             public
         };
+
         let public = hand_in(made.path(), &enrolment());
         Enrolment::take_over(secret.path(), folder.path()).unwrap();
         assert_eq!(Enrolment::read(folder.path()).unwrap(), enrolment());
         assert_eq!(Enrolment::open_key(folder.path(), &passphrase).unwrap().public_key(), &public);
+
         // With the same files again, the session stays. With another key, it is removed.
         fs::write(folder.path().join(SESSION), "{}").unwrap();
         Enrolment::take_over(secret.path(), folder.path()).unwrap();
         assert!(folder.path().join(SESSION).exists());
+
         let again = tempfile::tempdir().unwrap();
         let public = hand_in(again.path(), &enrolment());
         Enrolment::take_over(secret.path(), folder.path()).unwrap();
         assert_eq!(Enrolment::open_key(folder.path(), &passphrase).unwrap().public_key(), &public);
         assert!(!folder.path().join(SESSION).exists());
+
         // Files for another cluster are refused, and nothing changes.
         let other = tempfile::tempdir().unwrap();
         hand_in(other.path(), &Enrolment { cluster: ClusterName::new("two").unwrap(), ..enrolment() });

@@ -185,6 +185,7 @@ async fn each_pod_logs_its_stage() {
     prepare(&cluster, "a").await;
     cluster.apply(&name("a"), &deployment("a", 1, "start=100")).await.unwrap();
     cluster.advance(100);
+
     let query = verbund_agent_core::LogQuery {
         workload: name("a"),
         pod: None,
@@ -194,8 +195,10 @@ async fn each_pod_logs_its_stage() {
         previous: false,
     };
     let said = async |query: verbund_agent_core::LogQuery| cluster.logs(&query).await.unwrap();
+
     let lines = said(query.clone()).await;
     assert_eq!((lines.len(), lines[0].time, lines[0].text.as_str()), (1, Some(100), "epoch 3: Ready"));
+
     let with = |change: fn(&mut verbund_agent_core::LogQuery)| {
         let mut query = query.clone();
         change(&mut query);

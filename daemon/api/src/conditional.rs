@@ -133,6 +133,7 @@ mod tests {
         for key in ["3.15", "3", "4.14", "", "03.14", "3.14.0"] {
             assert_eq!(check(None, &[(IDEMPOTENCY_KEY, key)]), Err(IdempotencyKeyMismatch), "{key}");
         }
+
         for (precondition, header) in [
             (None, (IF_MATCH, "*")),
             (None, (IF_MATCH, "\"7\"")),
@@ -153,6 +154,7 @@ mod tests {
                 "{precondition:?} {header:?}"
             );
         }
+
         assert_eq!(check(None, &[(IDEMPOTENCY_KEY, "3.14"), (IDEMPOTENCY_KEY, "3.14")]), Err(BadHeader));
     }
 

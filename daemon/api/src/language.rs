@@ -98,6 +98,7 @@ mod tests {
         ] {
             assert_eq!(of(value), wanted, "{value:?}");
         }
+
         assert_eq!(preferred_language(&HeaderMap::new()), Lang::En);
     }
 }

@@ -72,6 +72,7 @@ mod tests {
         let site = json!({"metadata": {"name": "nord"}, "spec": {"land": "DE-NI", "keys": ["a", "b"], "facts": null},
                           "status": {"open": true, "number": 7}});
         let chosen = |text: &str| Selector::parse(text).unwrap().matches(&site);
+
         for text in [
             "spec.land=DE-NI",
             "spec.land==DE-NI",
@@ -85,6 +86,7 @@ mod tests {
         ] {
             assert!(chosen(text), "{text}");
         }
+
         for text in ["spec.land=DE", "spec.land!=DE-NI", "spec.keys!=a", "status.number=7,metadata.name=sued", "spec=x"]
         {
             assert!(!chosen(text), "{text}");

@@ -294,10 +294,12 @@ mod tests {
                 "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out other.key",
             ],
         );
+
         let faults = |ca: &str, identity| {
             let faults = syslog(folder, ca, identity).faults();
             faults.iter().map(|fault| (fault.field, fault.problem(), fault.remedy())).collect::<Vec<_>>()
         };
+
         assert!(faults("self.crt", Some(("self.crt", "self.key"))).is_empty(), "the positive control");
         for (ca, certificate, key, field, problem, remedy) in [
             ("self.cer", "self.crt", "self.key", "syslog.caFile", "no PEM", "-inform DER"),
@@ -314,6 +316,7 @@ mod tests {
                 "{ca} {certificate} {key}: {found:?}"
             );
         }
+
         let all = Syslog { server_name: "siem:6514".to_owned(), ..syslog(folder, "self.cer", Some(("none", "none"))) };
         assert_eq!(all.faults().len(), 3, "{:?}", all.faults());
     }

@@ -65,8 +65,10 @@ lowDiskBytes: 2GiB
 archive: {keepDays: 3650}
 syslog: {address: 'siem:6514', caFile: /etc/verbund/siem.pem}
 ";
+
     let (_, loaded) = load_with(file, &[], &[]);
     let config = loaded.unwrap_or_else(|e| panic!("{e}")).config;
+
     assert_eq!(config.listen.peers.len(), 2);
     assert_eq!(config.advertise[1].to_string(), "internet=[2001:db8::1]:443");
     assert_eq!(config.proxy.unwrap().address.to_string(), "proxy.nord.example:3128");
@@ -113,6 +115,7 @@ passphraseSource: hunter2
 syslog:
   caFile: /etc/siem.pem
 ";
+
     let golden = "The configuration has 12 errors:
 verbund.yaml:1: dataDir: data is a relative path
   Write the absolute path, beginning with \"/\".
@@ -138,6 +141,7 @@ verbund.yaml:15: passphraseSource: the value does not name a source of a passphr
   Source of the passphrase for the site's keys: file:PATH (mode 0600), credential:NAME (systemd), env:VARIABLE or prompt (default: prompt).
 verbund.yaml:17: syslog.caFile: this setting also needs syslog.address
   Syslog server (TLS) to which the daemon sends the audit log, as host:port. Also needs syslog.caFile (default: none).";
+
     assert_eq!(errors(file), golden.replace("NOT-A-NAME", &t!("words-name", got = "Nord!", max = 40)));
 }
 
@@ -174,15 +178,19 @@ fn flags_before_environment_before_file_before_defaults() {
     let environment =
         [("VERBUND_DATA_DIR", "/env"), ("VERBUND_SITE", "sued"), ("VERBUND_LISTEN_ADMIN", "127.0.0.1:2, [::1]:2")];
     let flags: [(&'static str, &[&str]); 1] = [("dataDir", &["/flag"])];
+
     let (path, loaded) = load_with(file, &environment, &flags);
     let Loaded { settings, config, hidden, is_said: _ } = loaded.unwrap_or_else(|e| panic!("{e}"));
+
     let names: Vec<&str> = hidden.iter().map(|hidden| hidden.field).collect();
     assert_eq!(names, ["dataDir", "site", "listen.admin"], "values that a variable replaced are reported");
     assert_eq!((hidden[1].text.as_str(), hidden[1].source.to_string()), ("nord", format!("{path}:2")));
+
     assert_eq!(config.data_dir, PathBuf::from("/flag"));
     assert_eq!(config.site.unwrap().as_str(), "sued");
     assert_eq!(config.listen.admin, ["127.0.0.1:2".parse().unwrap(), "[::1]:2".parse().unwrap()]);
     assert_eq!(config.log.level, LogLevel::Warn);
+
     let source = |field: &str| settings.get(field)[0].source.to_string();
     assert_eq!(source("dataDir"), "--data-dir");
     assert_eq!(source("site"), "VERBUND_SITE");

@@ -133,6 +133,7 @@ async fn expired_evidence_moves_the_workload() {
         let chef = scenario.chefs[number].clone();
         scenario.federation.act(&chef, Command::ApplyEvidence { evidence });
     };
+
     let mut end = 0;
     let (node, mut controller) = with_workload(|scenario| {
         end = scenario.federation.clock + 3_600_000;
@@ -144,7 +145,9 @@ async fn expired_evidence_moves_the_workload() {
         wanted.requirements.evidence = [EvidenceKind::C5].into();
         (scenario.ada(), apply("p", wanted))
     });
+
     assert_eq!(look(&node, &mut controller).await, 0, "the workload stays while the evidence is valid");
+
     node.0.lock().unwrap().federation.clock = end + 1;
     assert!(look(&node, &mut controller).await > 0);
     assert_moved(&node, &Cause::EvidenceExpired);
@@ -165,12 +168,14 @@ fn exclusion(scenario: &Scenario, site: &str) -> Command {
         order: scenario.federation.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap(),
         accept_quorum_loss: false,
     };
+
     let payload = directive.to_payload();
     let message = Directive::message(&payload);
     let sign = |number| {
         let signer = scenario.federation.coordinator(number);
         DirectiveSignature { key: signer.id, signature: Der(signer.sign(&message)) }
     };
+
     let signatures = vec![sign(0), sign(1)];
     Command::RecordDirective { directive: SignedDirective { payload: Der(payload), signatures } }
 }
@@ -189,13 +194,16 @@ async fn remaining_workloads_leave_an_excluded_site() {
         }
     });
     assert_eq!(look(&node, &mut controller).await, 0);
+
     act(&node, |scenario| (scenario.federation.coordinator(2), exclusion(scenario, "nord")));
     let left = |node: &Node| {
         let scenario = node.0.lock().unwrap();
         let stays = |workload: &&String| scenario.active(workload)[0].cluster == name("c-nord");
         all.iter().filter(stays).count()
     };
+
     assert_eq!(left(&node), 7, "the entry itself moves 64 of 71 workloads");
+
     for _ in 0..4 {
         look(&node, &mut controller).await;
     }
@@ -283,8 +291,10 @@ async fn expired_exception_removes_its_standby() {
         wanted.requirements.sites = [name("nord"), name("site-b")].into();
         (scenario.ada(), apply("p", wanted))
     });
+
     look(&node, &mut controller).await;
     assert_eq!(node.0.lock().unwrap().copies("p").len(), 1, "no site is far enough away for a standby");
+
     act(&node, |scenario| {
         let (workload, reason) = (workload("p"), "weil es so ist".to_owned());
         let name = name("naeher");
@@ -296,9 +306,11 @@ async fn expired_exception_removes_its_standby() {
             (scenario.federation.coordinator(number), Command::ApproveException { name: name("naeher") })
         });
     }
+
     assert!(look(&node, &mut controller).await > 0);
     assert_eq!(node.0.lock().unwrap().copies("p").len(), 2);
     assert_eq!(look(&node, &mut controller).await, 0);
+
     node.0.lock().unwrap().federation.clock = end + 1;
     assert!(look(&node, &mut controller).await > 0, "the exception has expired");
     assert_eq!(node.0.lock().unwrap().copies("p").len(), 1);
@@ -354,8 +366,10 @@ fn search_reaches_every_workload_within_its_budget() {
     let before = Arc::new(scenario.federation.state.clone());
     let mut search = Search::new(SMALL);
     assert_eq!(search.look(&before, scenario.federation.clock), []);
+
     let names = vetoed(&mut scenario, 40);
     let (state, now) = (Arc::new(scenario.federation.state.clone()), scenario.federation.clock);
+
     let mut found = BTreeSet::new();
     for _ in 0..10 {
         let due = search.look(&state, now);
@@ -363,9 +377,11 @@ fn search_reaches_every_workload_within_its_budget() {
         found.extend(due);
     }
     assert_eq!(found, names);
+
     // Unplanned workloads are found again, including by a new leader.
     let again: BTreeSet<_> = (0..10).flat_map(|_| search.look(&state, now)).collect();
     assert_eq!(again, names);
+
     let mut other = Search::new(SMALL);
     let by_other: BTreeSet<_> = (0..10).flat_map(|_| other.look(&state, now)).collect();
     assert_eq!(by_other, names);
@@ -424,6 +440,7 @@ fn search_finds_workloads_for_a_freed_place() {
             scenario.federation.act(&chef, Command::CordonCluster { name: cluster, cordoned });
         }
     };
+
     cordon(&mut scenario, true);
     let names = vetoed(&mut scenario, 6);
     let mut search = Search::new(Budget { concerned: 4, restless: 0, any: 4 });
@@ -431,10 +448,12 @@ fn search_finds_workloads_for_a_freed_place() {
     let state = Arc::new(scenario.federation.state.clone());
     let now = scenario.federation.clock;
     assert!((0..10).all(|_| search.look(&state, now).is_empty() && changes_only.look(&state, now).is_empty()));
+
     cordon(&mut scenario, false);
     let state = Arc::new(scenario.federation.state.clone());
     let found: BTreeSet<_> = (0..10).flat_map(|_| search.look(&state, now)).collect();
     assert_eq!(found, names);
+
     let found: BTreeSet<_> = (0..10).flat_map(|_| changes_only.look(&state, now)).collect();
     assert_eq!(found, [].into(), "a search through changed workloads misses them");
 }
@@ -451,19 +470,23 @@ async fn coordinators_take_office_and_retire_when_due() {
         scenario.federation.wait_until(later);
     };
     let set = |node: &Node| node.state().federation().value.coordinators.clone();
+
     wait(365);
     let keys = vec![node.0.lock().unwrap().federation.ring.p384().key];
     let next = CoordinatorSet { version: 2, keys, threshold: 1 };
     act(&node, |scenario| (scenario.ada(), scenario.federation.appoint(&["nord", "site-b"], &next)));
     look(&node, &mut controller).await;
     assert_eq!(set(&node).version, 1, "the appointment is not in effect yet");
+
     wait(7);
     look(&node, &mut controller).await;
     assert_eq!(set(&node), next);
     let settled = look(&node, &mut controller).await;
+
     wait(365 + 179);
     look(&node, &mut controller).await;
     assert_eq!((settled, set(&node).keys.len()), (0, 1));
+
     wait(1);
     look(&node, &mut controller).await;
     assert_eq!((set(&node).version, set(&node).keys.len()), (3, 0));

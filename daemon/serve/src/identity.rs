@@ -160,11 +160,13 @@ mod tests {
         let options = InitOptions { anchor: Anchor::AuthorityPki, kdf, ..InitOptions::default() };
         let domain = "berlin.verbund".parse().unwrap();
         SiteKeys::init(&keys, &domain, &passphrase, &options, OffsetDateTime::now_utc()).unwrap();
+
         let extensions = format!(
             "basicConstraints=critical,CA:TRUE,pathlen:0\nkeyUsage=critical,keyCertSign,cRLSign\n\
              subjectKeyIdentifier=hash\nnameConstraints=critical,permitted;{permitted}\n"
         );
         std::fs::write(file("ext"), extensions).unwrap();
+
         let openssl = |line: &str| {
             let output = Command::new("openssl").current_dir(place.path()).args(line.split(' ')).output();
             let output = output.expect("this test needs openssl: apt install openssl");
@@ -174,6 +176,7 @@ mod tests {
         openssl(
             "x509 -req -in keys/ca.csr -CA root.pem -CAkey root.key -CAcreateserial -days 20 -extfile ext -out ca.pem",
         );
+
         let answer = std::fs::read_to_string(file("ca.pem")).unwrap();
         SiteKeys::accept_ca_certificate(&keys, &answer, OffsetDateTime::now_utc()).unwrap();
         let keys = SiteKeys::open(&keys, &passphrase).unwrap();

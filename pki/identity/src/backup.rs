@@ -79,6 +79,7 @@ mod tests {
             bytes: 6,
             sha256: Hash([4; 32]),
         };
+
         let hash = |byte: &str| byte.repeat(32);
         let wanted = format!(
             r#"{{"v":1,"federation":"{}","generation":1,"site":"nord","node":4294967298,"head":{{"index":7,"chain":"{}","state":"{}"}},"time":4,"made":5,"bytes":6,"sha256":"{}"}}"#,
@@ -88,6 +89,7 @@ mod tests {
             hash("04")
         );
         let wanted = format!("DSSEv1 {} {BACKUP_TYPE} {} {wanted}", BACKUP_TYPE.len(), wanted.len());
+
         assert_eq!(String::from_utf8(manifest.message()).unwrap(), wanted);
     }
 }

@@ -219,6 +219,7 @@ mod tests {
             server_auth: true,
             client_auth: true,
         };
+
         // Time passes, the clock is set forward, or it is set back.
         for (then, due) in [(149_999, false), (150_000, true), (250_000, true), (100_000, false), (99_999, true)] {
             let wall = AtomicI64::new(120_000);
@@ -228,6 +229,7 @@ mod tests {
                 wall.store(then, Ordering::Relaxed);
                 tokio::time::sleep(Duration::from_secs(60)).await;
             };
+
             let is_due = tokio::select! {
                 () = waiting => true,
                 () = stepping => false,

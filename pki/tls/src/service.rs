@@ -121,6 +121,7 @@ mod tests {
             (Some(Subject::Workload(name)), &[Service::Revocations, Service::Public]),
             (None, &[Service::Join, Service::Enrol, Service::Revocations, Service::Public]),
         ];
+
         for (subject, allowed) in &table {
             for service in Service::ALL {
                 assert_eq!(

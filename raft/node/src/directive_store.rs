@@ -460,6 +460,7 @@ mod tests {
             order,
             accept_quorum_loss: false,
         };
+
         let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
         let signature = key.sign(&Directive::message(&signed.payload.0)).unwrap();
         add_signature(&mut signed, key.public_key(), &signature, &AwsVerifier).unwrap();
@@ -593,6 +594,7 @@ mod tests {
         let (_dir, store) = store();
         let directive_store = open(&store);
         let signed = |n: u8| SignedDirective { payload: Der(vec![n]), signatures: Vec::new() };
+
         directive_store.put_aside(None, signed(0));
         for n in 1..100 {
             directive_store.put_aside(Some(NodeId(1)), signed(n));
@@ -601,11 +603,13 @@ mod tests {
         let known = directive_store.known();
         assert!(known.contains(&Directive::hash_of(&signed(0))), "a directive submitted by a person must stay");
         assert_eq!(known.len(), 1 + MAX_WAITING);
+
         for node in 2..100 {
             directive_store.put_aside(Some(NodeId(node)), signed(200));
         }
         assert_eq!(directive_store.take_aside().len(), 1 + MAX_WAITING + MAX_SENDERS - 2);
         assert!(directive_store.take_aside().is_empty());
+
         for n in 0..=255 {
             directive_store.decline(Hash([n; 32]));
             directive_store.decline(Hash([n; 32]));
@@ -622,9 +626,11 @@ mod tests {
         let hash = Directive::hash_of(&signed);
         hold(&directive_store, &key, &signed);
         directive_store.add_receipt(receipt(hash, 1));
+
         let (none, known) = (BTreeSet::new(), BTreeSet::from([hash]));
         assert_eq!(directive_store.directives_beyond(&none), [signed]);
         assert!(directive_store.directives_beyond(&known).is_empty());
+
         let (mine, other) =
             (directive_store.receipt_digests().into_iter().collect(), BTreeMap::from([(hash, Hash([0; 32]))]));
         assert_eq!(directive_store.receipts_beyond(&none, &BTreeMap::new()).len(), 1);

@@ -61,10 +61,12 @@ fn command_and_args_follow_kubernetes() {
         (json!({ "command": ["/own"] }), json!(["/own"]), Value::Null),
         (json!({ "command": ["/own"], "args": ["-b"] }), json!(["/own"]), json!(["-b"])),
     ];
+
     for (container, command, args) in cases {
         let done = complete_with(&container, &image).unwrap();
         assert_eq!((&done["command"], &done["args"]), (&command, &args), "{container}");
     }
+
     // An image with arguments only, and one with nothing at all.
     let done = complete_with(&json!({}), &config(&[], &["/cmd", "x"], None)).unwrap();
     assert_eq!((&done["command"], &done["args"]), (&json!([]), &json!(["/cmd", "x"])));
@@ -91,14 +93,17 @@ fn guard_gets_custom_stop_signals() {
     };
     let own = json!({ "env": [{ "name": names::ENV_STOP_SIGNAL, "value": "SIGQUIT" }] });
     let lifecycle = |signal: &str| json!({ "lifecycle": { "stopSignal": signal } });
+
     assert_eq!(variable(&json!({}), Some("SIGINT")).as_deref(), Some("SIGINT"));
     assert_eq!(variable(&own, Some("SIGINT")).as_deref(), Some("SIGQUIT"));
     assert_eq!(variable(&lifecycle("SIGUSR1"), Some("SIGINT")).as_deref(), Some("SIGUSR1"));
     assert_eq!(variable(&lifecycle("SIGTERM"), Some("SIGINT")), None);
+
     // Real-time signals are meant for init systems.
     for usual in [None, Some("SIGTERM"), Some("15"), Some("SIGRTMIN+3"), Some("37")] {
         assert_eq!(variable(&json!({}), usual), None, "{usual:?}");
     }
+
     let with_command = json!({ "command": ["/x"], "lifecycle": { "stopSignal": "SIGINT" } });
     assert_eq!(variable(&with_command, None).as_deref(), Some("SIGINT"));
 }

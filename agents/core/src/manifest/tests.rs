@@ -73,6 +73,7 @@ fn rejects_settings_that_escape_the_namespace() {
         ("initContainers.0.securityContext.privileged", json!(true)),
         ("ephemeralContainers.0.securityContext.privileged", json!(true)),
     ];
+
     for (path, value) in cases {
         let found = fields(judge(&pod_with(path, value.clone())));
         assert_eq!(found.len(), 1, "{path} = {value}: {found:?}");
@@ -142,8 +143,10 @@ fn rejects_roles_that_could_undo_fencing() {
         json!({ "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": { "name": "x" },
                 "rules": [{ "apiGroups": [""], "resources": resources, "verbs": verbs }] })
     };
+
     assert_eq!(fields(judge(&role(json!(["resourcequotas"]), json!(["patch"])))), ["rules[0]"]);
     assert_eq!(fields(judge(&role(json!(["*"]), json!(["*"])))), ["rules[0]"]);
+
     // The API server reads `*/token` as the token of every resource, and `serviceaccounts` does not include its tokens.
     for held in ["*/token", "*/status", "*/finalize", "resourcequotas/status", "serviceaccounts/token"] {
         assert_eq!(fields(judge(&role(json!([held]), json!(["create", "update"])))), ["rules[0]"], "{held}");
@@ -153,6 +156,7 @@ fn rejects_roles_that_could_undo_fencing() {
     }
     assert!(judge(&role(json!(["*"]), json!(["get"]))).is_ok());
     assert!(judge(&role(json!(["pods"]), json!(["create"]))).is_ok());
+
     let token = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "x",
         "annotations": { "kubernetes.io/service-account.name": "verbund-agent" } },
         "type": "kubernetes.io/service-account-token" });
@@ -210,15 +214,18 @@ fn type_errors_name_the_field() {
         |data: Value| json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c" }, "data": data });
     let mut noted = config(json!({ "PORT": 8080, "DEBUG": true, "NAME": "web", "EMPTY": null }));
     noted["metadata"]["annotations"] = json!({ "prometheus.io/port": 8080 });
+
     assert_eq!(fields(judge(&noted)), ["data.DEBUG", "data.PORT", "metadata.annotations.prometheus.io/port"]);
     let said = judge(&noted).unwrap_err().to_string();
     assert!(said.contains("v1/ConfigMap c: data.PORT: 8080 is not a string"), "{said}");
+
     // Kinds that have no decoder of their own are checked, too.
     let scaler = json!({ "apiVersion": "keda.sh/v1alpha1", "kind": "ScaledObject", "metadata": { "name": "s", "labels": { "a": 1 } } });
     let mut fixture = ClusterFixture::new();
     fixture.scopes.insert(samples::kind("keda.sh/v1alpha1/ScaledObject"), Scope::Namespaced);
     let copy = copy(samples::PARALLEL, DesiredRole::Active, 1, &[scaler]);
     assert_eq!(fields(read(&copy, fixture.cluster())), ["metadata.labels.a"]);
+
     for (path, value, field) in [
         ("containers.0.env", json!([{ "name": "A", "value": 1 }]), "spec.template.spec.containers[0].env[0].value"),
         ("containers.0.args", json!(["-p", 8080]), "spec.template.spec.containers[0].args[1]"),
@@ -231,6 +238,7 @@ fn type_errors_name_the_field() {
     ] {
         assert_eq!(fields(judge(&pod_with(path, value))), [field]);
     }
+
     // A quantity may be a number, and a port may be a name.
     let mut fits = pod_with("containers.0.resources", json!({ "limits": { "cpu": 1, "memory": 134_217_728 } }));
     let container = &mut fits["spec"]["template"]["spec"]["containers"][0];
@@ -291,18 +299,22 @@ fn accepts_deeply_nested_definitions() {
         "spec": { "group": "example.org", "scope": "Namespaced", "names": { "kind": "Thing" },
                   "versions": [{ "name": "v1", "schema": { "openAPIV3Schema": schema } }] } });
     assert!(verbund_model::Document::from_value(&definition).is_none());
+
     let mut fixture = ClusterFixture::new();
     fixture.listed.insert(samples::kind("apiextensions.k8s.io/v1/CustomResourceDefinition"));
     let judged = |document: Value| {
         let copy = copy(samples::PARALLEL, DesiredRole::Active, 1, &[document]);
         read(&copy, fixture.cluster())
     };
+
     let short = document(&definition).unwrap().to_value();
     assert_eq!(judged(short.clone()).unwrap()[0].body, definition);
+
     // A text that describes another object is rejected, and so is any other kind.
     let mut other = short.clone();
     other["metadata"]["name"] = "others.example.org".into();
     assert_eq!(fields(judged(other)), ["metadata.annotations"]);
+
     let mut deep = config_with(20);
     assert!(document(&deep).is_none());
     deep["metadata"]["annotations"] = short["metadata"]["annotations"].clone();

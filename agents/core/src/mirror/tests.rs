@@ -97,17 +97,20 @@ fn finds_images_of_pods_volumes_and_custom_resources() {
         let copy = copy(PARALLEL, DesiredRole::Active, 1, std::slice::from_ref(body));
         needs(&copy, &observed("", false)).questions().into_iter().map(|question| question.image).collect()
     };
+
     let mut pods = deployment();
     let spec = &mut pods["spec"]["template"]["spec"];
     spec["initContainers"] =
         json!([{ "name": "a", "image": "first:1" }, { "name": "b", "image": "local:1", "imagePullPolicy": "Never" }]);
     spec["volumes"] = json!([{ "name": "v", "image": { "reference": "model:1" } }, { "name": "w", "emptyDir": {} }]);
     assert_eq!(images(&pods), ["first:1", "model:1", "web:1"]);
+
     let database = json!({ "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" }, "spec": {
         "imageName": "ghcr.example/postgresql:17.2", "disk": { "image": "golden" }, "instances": 1,
         "imagePullSecrets": [{ "name": "pull" }],
     } });
     assert_eq!(images(&database), ["ghcr.example/postgresql:17.2"]);
+
     let settings =
         json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": "c" }, "spec": { "image": "a:1" } });
     assert!(images(&settings).is_empty());

@@ -27,19 +27,23 @@ fn deployment_waits_for_all_replicas() {
         json!({ "metadata": { "generation": generation }, "spec": { "replicas": 2 },
                 "status": { "observedGeneration": 4, "updatedReplicas": updated, "replicas": all, "availableReplicas": available } })
     };
+
     assert_eq!(of_kind("apps/v1/Deployment", live(4, 2, 2, 2)), Readiness::Ready);
     assert!(waits("apps/v1/Deployment", live(5, 2, 2, 2)).contains("waiting for its controller"));
     assert_eq!(waits("apps/v1/Deployment", live(4, 1, 2, 2)), "1 of 2 replicas are updated");
     assert_eq!(waits("apps/v1/Deployment", live(4, 2, 3, 2)), "1 old replicas are still stopping");
     assert_eq!(waits("apps/v1/Deployment", live(4, 2, 2, 1)), "1 of 2 replicas are available");
+
     let mut failing = live(4, 0, 0, 0);
     failing["status"]["conditions"] = json!([{ "type": "ReplicaFailure", "status": "True", "reason": "FailedCreate",
                                                "message": "violates PodSecurity" }]);
     assert_eq!(fails("apps/v1/Deployment", failing), "cannot create pods: FailedCreate: violates PodSecurity");
+
     let mut late = live(4, 0, 0, 0);
     late["status"]["conditions"] =
         json!([{ "type": "Progressing", "status": "False", "reason": "ProgressDeadlineExceeded" }]);
     assert_eq!(fails("apps/v1/Deployment", late), "ProgressDeadlineExceeded");
+
     assert!(
         matches!(of_kind("apps/v1/Deployment", json!({})), Readiness::Waiting(_)),
         "an object without status is not ready"
@@ -76,11 +80,13 @@ fn jobs_pods_claims_and_services_follow_their_status() {
     let failed = json!({ "status": { "conditions": [{ "type": "Failed", "status": "True", "reason": "BackoffLimitExceeded" }] } });
     assert_eq!(fails("batch/v1/Job", failed), "BackoffLimitExceeded");
     assert_eq!(of_kind("batch/v1/CronJob", json!({})), Readiness::Ready);
+
     assert_eq!(
         of_kind("v1/Pod", json!({ "status": { "conditions": [{ "type": "Ready", "status": "True" }] } })),
         Readiness::Ready
     );
     assert!(waits("v1/Pod", json!({})).contains("not scheduled"));
+
     assert_eq!(of_kind("v1/PersistentVolumeClaim", json!({ "status": { "phase": "Bound" } })), Readiness::Ready);
     let waits_for_a_pod = json!({ "status": { "phase": "Pending" } });
     assert_eq!(
@@ -89,6 +95,7 @@ fn jobs_pods_claims_and_services_follow_their_status() {
         "the claims of a standby always wait for a pod"
     );
     assert_eq!(fails("v1/PersistentVolumeClaim", json!({ "status": { "phase": "Lost" } })), "its volume is lost");
+
     assert_eq!(of_kind("v1/Service", json!({ "spec": {} })), Readiness::Ready);
     assert!(waits("v1/Service", json!({ "spec": { "type": "LoadBalancer" } })).contains("the address"));
 }

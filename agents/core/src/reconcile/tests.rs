@@ -178,20 +178,24 @@ fn receipt_is_recorded_before_it_is_signed() {
     let mut toy = Toy::default();
     settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 4, &bodies()), HELD);
     let stopping = copy(EXCLUSIVE, DesiredRole::Stopping, 4, &bodies());
+
     assert_eq!(acts(&round(&mut toy, &stopping, HELD)), ["quota", "traffic", "pods"]);
     assert_eq!(
         acts(&round(&mut toy, &stopping, Given { quiet: SETTLE - 1, ..HELD })),
         [""; 0],
         "the copy was not quiet for long enough"
     );
+
     assert_eq!(acts(&round(&mut toy, &stopping, HELD)), ["mark"]);
     let receipt = round(&mut toy, &stopping, HELD);
     assert_eq!(acts(&receipt), ["receipt"]);
     assert!(matches!(receipt[0].act, Act::SignReceipt { epoch: 4 }));
+
     // An epoch with a receipt never runs again, but a later one does.
     let again = copy(EXCLUSIVE, DesiredRole::Active, 4, &bodies());
     assert_eq!(acts(&round(&mut toy, &again, HELD)), ["report"]);
     assert!(toy.pods.is_empty());
+
     let later = copy(EXCLUSIVE, DesiredRole::Active, 5, &bodies());
     assert_eq!(phase(&settle(&mut toy, &later, HELD)), Some(CopyPhase::Ready));
     assert!(toy.pods.values().all(|pod| pod.epoch == 5));
@@ -206,6 +210,7 @@ fn no_receipt_while_a_pod_may_run() {
         settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 1, &bodies()), HELD);
         round(&mut toy, &stopping, HELD);
         let mut observed = toy.observe();
+
         let mut pod = ObservedPod {
             name: "left".to_owned(),
             epoch: 1,
@@ -221,8 +226,10 @@ fn no_receipt_while_a_pod_may_run() {
         let fixture = ClusterFixture::new();
         spoil(&mut pod);
         observed.pods.push(pod.clone());
+
         assert!(!is_quiet(&observed));
         assert_eq!(reconcile(&stopping.workload, Some(&stopping), &observed, HELD, &fixture.context()), []);
+
         // Control: once the kubelet confirms its end, the pod no longer counts.
         let last = observed.pods.len() - 1;
         observed.pods[last] = ObservedPod { ended: true, confirmed: true, ..pod };
@@ -237,6 +244,7 @@ fn vanished_pod_blocks_only_until_its_epoch_is_over() {
     settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 1, &bodies()), HELD);
     settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Stopping, 1, &bodies()), HELD);
     let later = copy(EXCLUSIVE, DesiredRole::Active, 3, &bodies());
+
     let mut observed = toy.observe();
     observed.pods.push(ObservedPod {
         name: "left".to_owned(),
@@ -251,6 +259,7 @@ fn vanished_pod_blocks_only_until_its_epoch_is_over() {
         trouble: "it vanished".to_owned(),
     });
     let fixture = ClusterFixture::new();
+
     let with = |floor| reconcile(&later.workload, Some(&later), &observed, Given { floor, ..HELD }, &fixture.context());
     let reason = "waiting until the copy of an earlier epoch has stopped; pod left: it vanished".to_owned();
     assert_eq!(phase(&with(0)), Some(CopyPhase::Starting { reason }));
@@ -338,6 +347,7 @@ fn objects_of_other_managers_need_the_take_over_annotation() {
     let flux = json!({ "metadata": { "labels": { "kustomize.toolkit.fluxcd.io/name": "x" } } });
     let plain = json!({ "metadata": {} });
     let other = json!({ "metadata": { "labels": { names::WORKLOAD: "other" } } });
+
     for (live, refused, even_taken_over) in
         [(argo, true, false), (flux, true, false), (plain, false, false), (other, true, true)]
     {
@@ -350,6 +360,7 @@ fn objects_of_other_managers_need_the_take_over_annotation() {
             toy.objects.retain(|other, _| *other != key);
             let mut observed = toy.observe();
             observed.foreign.insert(key.clone(), Arc::new(live.clone()));
+
             let actions = reconcile(&copy.workload, Some(&copy), &observed, LOST, &fixture.context());
             assert_eq!(matches!(phase(&actions), Some(CopyPhase::Failed { .. })), refused, "{live}");
             assert_eq!(acts(&actions).contains(&"apply"), !refused, "{live}");
@@ -388,6 +399,7 @@ fn volumes_stay_after_a_move_but_not_after_deletion() {
     let claim =
         json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "data" }, "spec": {} });
     let bodies: Vec<_> = bodies().into_iter().chain([claim]).collect();
+
     for deleted in [true, false] {
         let mut toy = Toy::default();
         settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Active, 1, &bodies), HELD);
@@ -395,8 +407,10 @@ fn volumes_stay_after_a_move_but_not_after_deletion() {
         assert!(toy.pods.is_empty());
         assert!(toy.objects.keys().any(|key| key.kind.kind == "PersistentVolumeClaim"));
         assert!(toy.objects.keys().all(|key| key.kind.kind != "Deployment" && key.kind.kind != "Service"));
+
         toy.scale_up(1);
         assert!(toy.pods.is_empty(), "a closed namespace must start no pods");
+
         if deleted {
             settle(&mut toy, &copy(EXCLUSIVE, DesiredRole::Gone { deleted }, 1, &[]), HELD);
             assert!(toy.objects.is_empty());
@@ -456,6 +470,7 @@ fn objects_that_may_own_data_stay_after_a_move() {
     fixture.scopes.insert(samples::kind("db/v1/Cluster"), Scope::Namespaced);
     fixture.listed.insert(samples::kind("apiextensions.k8s.io/v1/CustomResourceDefinition"));
     let all = [set, definition, cluster, service(), config_map()];
+
     for left in [DesiredRole::Gone { deleted: false }, DesiredRole::Standby] {
         let mut toy = Toy::default();
         for (role, epoch) in [(DesiredRole::Active, 1), (left, 1)] {
@@ -469,6 +484,7 @@ fn objects_that_may_own_data_stay_after_a_move() {
                 toy.settle();
             }
         }
+
         let kinds: Vec<&str> = toy.objects.keys().map(|key| key.kind.kind.as_str()).collect();
         for kind in ["StatefulSet", "CustomResourceDefinition", "Cluster"] {
             assert!(kinds.contains(&kind), "{left:?}: {kind} is gone: {kinds:?}");

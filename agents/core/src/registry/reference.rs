@@ -102,6 +102,7 @@ mod tests {
             let parts = (found.registry.as_str(), found.repository.as_str(), found.version());
             assert_eq!(parts, (registry, repository, version), "{name}");
         }
+
         for bad in [
             "",
             "a/../../b",

@@ -190,10 +190,12 @@ fn namespace_is_restricted_by_default() {
     assert_eq!(labels["pod-security.kubernetes.io/enforce"], "restricted");
     assert_eq!(labels[names::FENCE], "guard");
     assert_eq!(Facts::read(&namespace.body), Facts::of(&copy), "the facts must be the same after reading");
+
     let settings = Settings { guard_desk: "10.0.0.1:7440, [fd00::1]:7441".to_owned(), ..Default::default() };
     let rest = base::rest(&copy, &settings);
     let deny = rest.iter().find(|object| object.key.name == names::DEFAULT_DENY).unwrap();
     assert_eq!(deny.body["spec"], json!({ "podSelector": {}, "policyTypes": ["Ingress", "Egress"] }));
+
     let egress = rest.iter().find(|object| object.key.name == names::BASE_EGRESS).unwrap();
     let port = |port: u16| json!({ "protocol": "UDP", "port": port });
     let name_servers = egress.body["spec"]["egress"][0]["ports"].as_array().unwrap();
@@ -214,6 +216,7 @@ fn any_json() -> impl Strategy<Value = serde_json::Value> {
         any::<i64>().prop_map(Into::into),
         prop_oneof!["[a-z]{0,6}", Just("web".to_owned())].prop_map(Into::into),
     ];
+
     leaf.prop_recursive(4, 40, 5, |inner| {
         let names = prop_oneof![
             Just("spec"),

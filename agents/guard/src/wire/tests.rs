@@ -57,11 +57,13 @@ fn encoded_answer_decodes_to_the_same() {
         (Err(not_here), Answer::NotHere),
         (Err(Denied::NoLease), Answer::NoLease),
     ];
+
     for (decision, expected) in cases {
         let signed = encode_answer(&asked, &decision, signer(&key));
         // The guard has asked again in the meantime.
         let own = question("register", 9);
         assert_eq!(decode_answer(&signed, &own, Some(&verifying)), Ok(expected.clone()));
+
         let plain = encode_answer(&asked, &decision, |_| None);
         assert_eq!(decode_answer(&plain, &own, None), Ok(expected));
         assert_eq!(decode_answer(&plain, &own, Some(&verifying)), Err(WireError::Signature));

@@ -81,6 +81,7 @@ impl Shared {
         while !self.stop.load(Ordering::SeqCst) {
             let Ok((length, guard)) = socket.recv_from(&mut buffer) else { continue };
             let question = wire::decode_question(&buffer[..length]).unwrap();
+
             let says = self.says.lock().unwrap_or_else(PoisonError::into_inner);
             let decision = match says.0 {
                 Says::Nothing => None,
@@ -94,6 +95,7 @@ impl Shared {
                     Some(Ok(Grant { question: question.clone(), remaining }))
                 }
             };
+
             if let Some(decision) = decision {
                 let key = SigningKey::from_slice(&[says.1; 32]).unwrap();
                 let sign = |bytes: &[u8]| {
@@ -102,6 +104,7 @@ impl Shared {
                 };
                 socket.send_to(&wire::encode_answer(&question, &decision, sign), guard).unwrap();
             }
+
             drop(says);
             self.asked.fetch_add(1, Ordering::SeqCst);
         }

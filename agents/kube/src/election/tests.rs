@@ -42,6 +42,7 @@ impl Server {
         if kept.away {
             return Err(std::io::ErrorKind::ConnectionRefused.into());
         }
+
         let version = |lease: &Value| lease["metadata"]["resourceVersion"].clone();
         let refused = |code: u16| {
             let reason = if code == 404 { "NotFound" } else { "Conflict" };
@@ -59,6 +60,7 @@ impl Server {
                 (200, body)
             }
         };
+
         let response = Response::builder().status(code).header("content-type", "application/json");
         response.body(Body::from(answer.to_string().into_bytes())).map_err(std::io::Error::other)
     }
@@ -114,12 +116,15 @@ async fn successor_receives_the_shared_file() {
         (Election { shared: shared.clone(), ..server.election(name) }, shared)
     };
     let ((mut one, ones), (mut two, twos), (three, threes)) = (of("one"), of("two"), of("three"));
+
     one.take_over().await.unwrap();
     assert!(!ones.exists(), "the first agent must not get a file");
+
     fs::write(&ones, "first").await.unwrap();
     one.won().await;
     two.take_over().await.unwrap();
     assert_eq!(fs::read_to_string(&twos).await.unwrap(), "first");
+
     one.give_up().await;
     fs::write(&twos, "second").await.unwrap();
     two.won().await;

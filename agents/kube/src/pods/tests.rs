@@ -60,13 +60,16 @@ fn trouble_is_summarised_in_one_sentence() {
     for (state, expected) in cases {
         assert_eq!(observed(&pod("Running", state)).trouble, expected);
     }
+
     let mut crashing = pod("Running", json!({ "waiting": { "reason": "CrashLoopBackOff" } }));
     crashing["status"]["containerStatuses"][0]["lastState"] = ended(3);
     assert_eq!(observed(&crashing).trouble, "container web: CrashLoopBackOff (last exit code 3)");
+
     let unscheduled = json!({ "status": { "phase": "Pending", "conditions": [
         { "type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "0/1 nodes" }
     ] } });
     assert_eq!(observed(&unscheduled).trouble, "not scheduled: Unschedulable: 0/1 nodes");
+
     let long = json!({ "waiting": { "reason": "Err", "message": "x".repeat(5_000) } });
     assert!(observed(&pod("Pending", long)).trouble.len() < 400);
 }

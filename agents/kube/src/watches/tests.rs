@@ -79,9 +79,11 @@ fn pod_that_ended_during_a_watch_gap_is_forgotten() {
         pod["metadata"]["uid"] = uid.into();
         pod
     };
+
     let watched = Watched::default();
     watched.namespace(&namespace("register", "guard"));
     listed(&watched, &[of("a", "Running"), of("b", "Running"), of("c", "Running")]);
+
     // The agent has stopped these pods, and has read how they ended. The last one is another pod with the same name, so it must
     // not count.
     let mut other = of("c", "Succeeded");
@@ -90,6 +92,7 @@ fn pod_that_ended_during_a_watch_gap_is_forgotten() {
     // This event was delayed when the watch broke.
     watched.pod(Event::Apply(of("a", "Running")));
     listed(&watched, &[]);
+
     let names: Vec<String> = watched.ghosts(&name("register")).into_iter().map(|pod| pod.name).collect();
     assert_eq!(names, ["b", "c"]);
 }

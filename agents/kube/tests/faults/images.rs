@@ -155,6 +155,7 @@ async fn registry_tokens_indexes_and_redirects_are_followed() {
         json!({ "digest": crate::https::digest(&manifest(config)), "platform": platform })
     };
     let index = json!({ "manifests": [child(&other, "linux", "s390x"), child(&other, "windows", "amd64"), child(&config, "linux", "arm64")] });
+
     let realm = format!("Bearer realm=\"https://{}/token\",service=\"a registry\"", https.host());
     https.says_unless(IMAGE, "Bearer t-1", Says::Login(realm));
     https.says("/token?service=a+registry&scope=repository%3Aa%3Apull", Says::Json(json!({ "token": "t-1" })));
@@ -163,8 +164,10 @@ async fn registry_tokens_indexes_and_redirects_are_followed() {
     // This registry redirects to a store, as large registries do. The store must not get a token.
     https.says(&blob(&config), Says::Elsewhere("/store/1".to_owned()));
     https.says("/store/1", Says::Json(config));
+
     let driver = driver(&cluster(), &https.ca());
     let config = answer(&driver, &question(&format!("{}/a:1", https.host()))).await.unwrap();
+
     assert_eq!(config.cmd, ["/here"]);
     assert!(config.entrypoint.is_empty() && config.stop_signal.is_none());
 }

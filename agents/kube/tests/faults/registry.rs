@@ -35,6 +35,7 @@ impl DebiansRegistry {
         let (certificate, key) = certificate(folder.path(), address);
         fs::write(at("users"), USERS).unwrap();
         let host = TcpListener::bind((address, 0)).unwrap().local_addr().unwrap().to_string();
+
         let auth = format!("auth: {{htpasswd: {{realm: test, path: {}}}}}\n", at("users"));
         let config = format!(
             "version: 0.1\nlog: {{level: error}}\nstorage: {{filesystem: {{rootdirectory: {}}}}}\n\
@@ -45,9 +46,11 @@ impl DebiansRegistry {
             if closed { &auth } else { "" }
         );
         fs::write(at("config.yml"), config).unwrap();
+
         let mut command = Command::new("docker-registry");
         command.args(["serve", &at("config.yml")]).stdout(Stdio::null()).stderr(Stdio::null());
         let process = command.spawn().expect("docker-registry is there; `.ci/prerequisites` brings it");
+
         let begun = Instant::now();
         while TcpStream::connect(&host).is_err() {
             assert!(begun.elapsed() < Duration::from_secs(60), "docker-registry does not listen");

@@ -122,7 +122,9 @@ impl Scripted {
         let path = parts.uri.path().to_owned();
         let acts_as = parts.headers.get("impersonate-user").and_then(|value| value.to_str().ok()).map(str::to_owned);
         let body = serde_json::from_slice(&body).unwrap_or_default();
+
         let answer = self.lock().next(RecordedRequest { method, path, query, acts_as, body });
+
         let mut response = Response::builder().header("content-type", "application/json");
         let (code, bytes) = match answer {
             Answer::Json(value) => (200, value.to_string().into_bytes()),

@@ -97,6 +97,7 @@ impl Agent {
         let answers = self.driver.mirrored(&copy.workload, &needs.questions());
         let mirror = needs.answered(&answers);
         let context = Context { mirror: Some(&mirror), ..context };
+
         let given = Given { right: Right::Held { generation: GENERATION }, quiet, floor: 0 };
         let mut turn = Turn { phase: None, receipt: false, acts: 0, observed: Arc::clone(&observed) };
         for action in reconcile(&copy.workload, Some(copy), &observed, given, &context) {
@@ -128,6 +129,7 @@ impl Agent {
             }
             Act::SignReceipt { .. } | Act::Report { .. } | Act::ReportDatabase { .. } => return Ok(()),
         };
+
         for object in objects {
             self.driver.apply(workload, &object).await?;
         }
@@ -139,6 +141,7 @@ impl Agent {
         let begun = Instant::now();
         let mut quiet_since: Option<Instant> = None;
         let mut last = String::new();
+
         while begun.elapsed() < WAIT_TIMEOUT {
             let quiet = quiet_since.map_or(0, |at| u64::try_from(at.elapsed().as_millis()).unwrap_or(u64::MAX));
             match self.turn(copy, quiet).await {
@@ -157,9 +160,11 @@ impl Agent {
                 // Others change objects at the same time. The agent just checks again.
                 Err(error) => last = format!("{error:#}"),
             }
+
             // The driver reports when to check again. The limit is for tests that wait for something else.
             let _changed = tokio::time::timeout(Duration::from_millis(500), self.driver.changed()).await;
         }
+
         bail!("{what}: not within {WAIT_TIMEOUT:?}; last: {last}")
     }
 
@@ -191,6 +196,7 @@ pub fn copy(workload: &str, mode: Mode, manifest: &str) -> Result<DesiredCopy> {
     let manifests =
         documents.iter().map(|body| Document::from_value(body).context("a document")).collect::<Result<_>>()?;
     let generation = if matches!(mode, Mode::Exclusive { .. }) { GENERATION } else { 0 };
+
     Ok(DesiredCopy {
         workload: WorkloadName::new(workload)?,
         organisation: OrgName::new("stadt")?,

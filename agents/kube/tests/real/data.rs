@@ -93,11 +93,13 @@ spec: {{accessModes: [ReadWriteOnce], storageClassName: none, resources: {{reque
 fn manifest() -> String {
     let data = container("main", &says("data-runs"));
     let data = data.replacen("{name: main,", "{name: main, volumeMounts: [{name: akten, mountPath: /akten}],", 1);
+
     let web = container("main", &says("web-runs"));
     let mounts = "volumeMounts: [{name: v, mountPath: /a, subPath: a}, {name: v, mountPath: /b, subPath: b}]";
     let requests = "resources: {requests: {cpu: 0.01, memory: 8Mi}}";
     let limit = "env: [{name: MEMORY, valueFrom: {resourceFieldRef: {resource: requests.memory, divisor: '1'}}}]";
     let web = web.replacen("{name: main,", &format!("{{name: main, {mounts}, {requests}, {limit},"), 1);
+
     format!(
         "
 apiVersion: apiextensions.k8s.io/v1

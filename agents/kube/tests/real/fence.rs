@@ -47,12 +47,14 @@ async fn no_receipt_without_the_kubelet(site: &Site, agent: &Agent, wanted: &Des
     turn.await?;
     site.kubectl(&["delete", "pods", "--all", "--force", "--grace-period=0", "--wait=false", "--namespace", NAME])
         .await?;
+
     for _ in 0..10 {
         let turn = agent.turn(&stop, 60_000).await?;
         ensure!(!turn.receipt, "the agent signed a receipt without the kubelet's confirmation");
         ensure!(turn.observed.pods.iter().any(|pod| !pod.ended), "the agent ignores a pod that may still run");
     }
     ensure!(!pods(site).await?.is_empty(), "the finalizer must keep the pod until its end was read");
+
     site.resume(Component::Kubelet)?;
     agent.until(&stop, "a receipt after the kubelet's confirmation", |turn| turn.receipt).await?;
     until("the deletion of the pods", || async {
@@ -106,14 +108,17 @@ async fn pod_deleted_by_force_gets_no_receipt(site: &Site, agent: &Agent, wanted
         NAME,
     ])
     .await?;
+
     let vanished = agent.until(wanted, "a pod that vanished is kept as unconfirmed", |turn| {
         turn.observed.pods.iter().any(|pod| !pod.confirmed && !pod.ended)
     });
     vanished.await?;
+
     let stop = stopping(wanted);
     for _ in 0..5 {
         ensure!(!agent.turn(&stop, 60_000).await?.receipt, "the agent signed a receipt for a vanished pod");
     }
+
     site.resume(Component::Kubelet)?;
     Ok(())
 }

@@ -33,6 +33,7 @@ async fn run(agent: &Agent, wanted: &DesiredCopy) -> Result<()> {
         previous: false,
     };
     let words = ["web-runs", "data-runs", "node-runs", "once-ran", "often-ran"];
+
     let (lines, _) = until("the output of all containers", || async {
         let lines = agent.driver.logs(&query).await?;
         for word in words {
@@ -41,8 +42,10 @@ async fn run(agent: &Agent, wanted: &DesiredCopy) -> Result<()> {
         Ok(lines)
     })
     .await?;
+
     let web = lines.iter().filter(|line| line.text == "web-runs" && line.container == "main").count();
     ensure!(web == 2, "the Deployment has two replicas, but {web} wrote");
+
     let events = agent.driver.events(&wanted.workload).await?;
     ensure!(
         events.iter().any(|event| event.reason == "Started" && event.time > 0),
@@ -82,7 +85,9 @@ async fn drift_is_repaired(site: &Site, agent: &Agent, wanted: &DesiredCopy) -> 
         &[&inside[..], &["patch", "service", "web", "--patch", r#"{"spec":{"selector":{"app":"evil"}}}"#]].concat(),
     )
     .await?;
+
     agent.ready(wanted).await?;
+
     let field = async |kind: &str, name: &str, path: &str| {
         site.kubectl(&[&inside[..], &["get", kind, name, "-o", &format!("jsonpath={path}")]].concat()).await
     };
@@ -104,13 +109,16 @@ async fn update_prunes_removed_objects(site: &Site, agent: &Agent) -> Result<Des
         stays.len() == manifest.split("---").count() - leaves.len(),
         "three objects must be removed from the manifest"
     );
+
     let updated = copy(NAME, PARALLEL, &stays.join("---"))?;
     agent.ready(&updated).await?;
+
     let kinds = "configmaps,statefulsets,akten,services,secrets,deployments,daemonsets,jobs,cronjobs,ingresses,networkpolicies,roles";
     let left = site.kubectl(&["--namespace", NAME, "get", kinds, "-o", "name"]).await?;
     for name in ["configmap/leaves", "statefulset.apps/data", "akte.example.de/eins"] {
         ensure!(!left.lines().any(|line| line == name), "{name} is no longer in the manifest, but still exists");
     }
+
     let there = [
         "configmap/settings",
         "configmap/strangers",

@@ -90,6 +90,7 @@ async fn kubeconfig(site: &Site, folder: &Path) -> Result<std::path::PathBuf> {
     let admin = kube::config::Kubeconfig::read_from(site.kubeconfig())?;
     let cluster =
         admin.clusters.first().and_then(|named| named.cluster.as_ref()).context("the file names a cluster")?;
+
     let mut to = serde_json::json!({ "server": cluster.server });
     if let Some(data) = &cluster.certificate_authority_data {
         to["certificate-authority-data"] = data.as_str().into();
@@ -103,6 +104,7 @@ async fn kubeconfig(site: &Site, folder: &Path) -> Result<std::path::PathBuf> {
         "users": [{ "name": "agent", "user": { "token": token.trim() } }],
         "contexts": [{ "name": "agent", "context": { "cluster": "c", "user": "agent" } }],
     });
+
     let path = folder.join("kubeconfig");
     std::fs::write(&path, file.to_string())?;
     Ok(path)

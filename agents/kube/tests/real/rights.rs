@@ -74,6 +74,7 @@ pub async fn exclude_objects_managed_by_others(site: &Site, agent: &Agent) -> Re
     );
     let first = copy("bauamt", PARALLEL, &samples::one("web"))?;
     agent.ready(&first).await?;
+
     site.apply(
         "apiVersion: v1
 kind: ConfigMap
@@ -81,6 +82,7 @@ metadata: {name: settings, namespace: bauamt, annotations: {'argocd.argoproj.io/
 data: {colour: red}",
     )
     .await?;
+
     let both = copy("bauamt", PARALLEL, &manifest)?;
     let turn = agent.until(&both, "the refusal of an object that Argo CD manages", |turn| {
         matches!(turn.phase, Some(CopyPhase::Failed { .. }))
@@ -89,6 +91,7 @@ data: {colour: red}",
     ensure!(reason.contains("Argo CD") && reason.contains("take-over"), "{reason}");
     let colour = ["get", "configmap", "settings", "--namespace", "bauamt", "-o", "jsonpath={.data.colour}"];
     ensure!(site.kubectl(&colour).await? == "red", "the agent changed an object that Argo CD manages");
+
     // With the owner's consent, the agent takes the object over.
     let taken = manifest.replace(
         "metadata: {name: settings}",
@@ -97,5 +100,6 @@ data: {colour: red}",
     let taken = copy("bauamt", PARALLEL, &taken)?;
     agent.ready(&taken).await?;
     ensure!(site.kubectl(&colour).await? == "blue");
+
     agent.remove(&taken).await
 }

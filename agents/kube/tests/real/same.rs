@@ -12,6 +12,7 @@ pub async fn matches_kubectl_apply(site: &Site, agent: &Agent) -> Result<()> {
     for (name, manifest) in manifests {
         let wanted = copy(name, PARALLEL, &manifest)?;
         agent.ready(&wanted).await?;
+
         let beside = format!("{name}-kubectl");
         site.kubectl(&["create", "namespace", &beside]).await?;
         let placed = documents(&manifest)?.into_iter().map(|mut document| {
@@ -19,11 +20,13 @@ pub async fn matches_kubectl_apply(site: &Site, agent: &Agent) -> Result<()> {
             document.to_string()
         });
         site.apply(&placed.collect::<Vec<_>>().join("\n---\n")).await?;
+
         for document in documents(&manifest)? {
             let ours = read(site, &document, name).await?;
             let theirs = read(site, &document, &beside).await?;
             ensure!(ours == theirs, "{} differs:\nagent:   {ours}\nkubectl: {theirs}", document["metadata"]["name"]);
         }
+
         site.kubectl(&["delete", "namespace", &beside, "--wait=false"]).await?;
         agent.remove(&wanted).await?;
     }

@@ -36,6 +36,7 @@ pub fn all_kinds() -> String {
         container("main", &says("node-runs")),
     );
     let (once, often) = (container("main", "echo once-ran"), container("main", "echo often-ran"));
+
     format!(
         "
 apiVersion: apiextensions.k8s.io/v1
@@ -180,6 +181,7 @@ spec:
 "
         )
     };
+
     let parts = [
         part("redis-leader", "backend", "leader", 1, 6379),
         part("redis-follower", "backend", "follower", 2, 6379),
@@ -240,6 +242,7 @@ spec: {{type: ClusterIP, selector: {{app: nginx}}, ports: [{{name: http, port: 8
 /// Returns the CronJob of the Kubernetes documentation, with its own ServiceAccount.
 pub fn cron() -> String {
     let main = container("hello", "date; echo Hello from the Kubernetes cluster");
+
     format!(
         "
 apiVersion: v1

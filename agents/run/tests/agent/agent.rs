@@ -92,9 +92,11 @@ async fn isolated_agent_fences_only_exclusive_copies() {
     ]);
     let _agent = fixture.start();
     fixture.until(|f| f.serving("a") == Some(1) && f.serving("b") == Some(1)).await;
+
     fixture.cut(true);
     fixture.until(|f| f.pods("a") == 0).await;
     assert_eq!(fixture.serving("b"), Some(1));
+
     // Meanwhile the federation has moved the copy elsewhere. It does not start again here.
     fixture.close_lease();
     fixture.want([
@@ -105,6 +107,7 @@ async fn isolated_agent_fences_only_exclusive_copies() {
     tokio::time::sleep(Duration::from_secs(60)).await;
     assert_eq!(fixture.serving("b"), Some(1));
     assert_eq!(fixture.pods("a"), 0);
+
     // After the workload is deleted, nothing remains.
     fixture.want([copy("a", AGENT, DesiredRole::Gone { deleted: true }, 2, &[])]);
     fixture.until(|f| !f.cluster.has(&name("a"))).await;
@@ -120,16 +123,20 @@ async fn volumes_of_a_moved_copy_are_removed_on_request() {
     fixture.want([copy("a", PARALLEL, DesiredRole::Active, 1, &bodies)]);
     let (agent, answering) = fixture.start_with_answering();
     fixture.until(|f| f.serving("a") == Some(1)).await;
+
     let clearing = |cluster: &str| Clearing { workload: name("a"), cluster: cluster.parse().unwrap(), epoch: 2 };
     assert!(answering.clear(&clearing("alpha")).unwrap_err().contains("has a copy at this cluster"));
+
     fixture.want([copy("a", PARALLEL, DesiredRole::Gone { deleted: false }, 2, &[])]);
     fixture.until(|f| f.pods("a") == 0).await;
     tokio::time::sleep(Duration::from_secs(60)).await;
     let kept = async || fixture.cluster.volume_claims(&name("a")).await.unwrap().len();
     assert_eq!(kept().await, 1, "the volume must stay");
+
     assert!(answering.clear(&clearing("beta")).unwrap_err().contains("beta"));
     answering.clear(&clearing("alpha")).unwrap();
     fixture.until(|f| !f.cluster.has(&name("a"))).await;
+
     // The request does not apply to a later copy.
     fixture.want([copy("a", PARALLEL, DesiredRole::Active, 3, &bodies)]);
     fixture.until(|f| f.serving("a") == Some(3)).await;
@@ -251,18 +258,21 @@ async fn restarted_agent_grants_before_guards_run_out() {
     fixture.want([copy("a", GUARD, DesiredRole::Active, 3, &[guarded()])]);
     let (agent, guards) = fixture.start_with_guards();
     fixture.until(|f| f.serving("a") == Some(3)).await;
+
     let question = Question { workload: name("a"), epoch: Epoch(3), guard: 1, nonce: Nonce(1) };
     let mut least = LEASE_MILLIS;
     for _ in 0..50 {
         tokio::time::sleep(Duration::from_millis(97)).await;
         least = least.min(guards.answer(&question).unwrap().remaining);
     }
+
     agent.abort();
     let (_next, guards) = fixture.start_with_guards();
     let began = tokio::time::Instant::now();
     fixture.until(|_| guards.answer(&question).is_ok()).await;
     let starting = u64::try_from(began.elapsed().as_millis()).unwrap();
     assert!(starting <= 300, "the new agent had no lease for {starting} ms");
+
     // The guard may have asked last one interval before the restart, and may ask next one interval after the new agent can
     // answer.
     let left = least - 2 * INTERVAL - STOP_BUDGET;
@@ -279,16 +289,19 @@ async fn guarded_copy_gets_a_receipt_without_the_api_server() {
     ]);
     let (_agent, guards) = fixture.start_with_guards();
     fixture.until(|f| f.serving("a") == Some(3) && f.serving("b") == Some(3)).await;
+
     // Until then, a grant of an earlier agent could still be valid.
     tokio::time::sleep(Duration::from_secs(30)).await;
     let question = Question { workload: name("a"), epoch: Epoch(3), guard: 1, nonce: Nonce(1) };
     let granted = guards.answer(&question).unwrap().remaining;
+
     fixture.cluster.set_reachable(false);
     let asked = tokio::time::Instant::now();
     fixture.want([
         copy("a", GUARD, DesiredRole::Stopping, 3, &[guarded()]),
         copy("b", AGENT, DesiredRole::Stopping, 3, &[deployment("")]),
     ]);
+
     fixture.until(|f| f.receipts() == [(name("a"), 3)]).await;
     assert!(asked.elapsed() >= Duration::from_millis(granted), "the receipt must wait for the end of the grant");
     tokio::time::sleep(Duration::from_secs(60)).await;
@@ -379,18 +392,22 @@ async fn rejected_object_is_retried_with_backoff() {
             "spec": { "template": { "spec": { "containers": [{ "name": "j", "image": "j" }] } } } });
         [copy("a", PARALLEL, DesiredRole::Active, 1, &[body, late])]
     };
+
     fixture.want(with("old", false));
     let _agent = fixture.start();
     fixture.until(|f| f.phase("a") == Some((1, CopyPhase::Ready))).await;
+
     fixture.want(with("new", false));
     let told = |f: &Fixture| matches!(f.phase("a"), Some((1, CopyPhase::Starting { reason })) if reason.contains("immutable") && reason.contains(names::REPLACE));
     fixture.until(told).await;
     // Objects that follow the rejected one are applied.
     fixture.until(|f| f.cluster.pods(&name("a")).iter().any(|pod| pod.name.starts_with("new-"))).await;
+
     let before = fixture.cluster.writes();
     tokio::time::sleep(Duration::from_secs(300)).await;
     let more = fixture.cluster.writes() - before;
     assert!((5..=20).contains(&more), "{more} writes in five minutes");
+
     fixture.want(with("new", true));
     fixture.until(|f| f.phase("a") == Some((1, CopyPhase::Ready))).await;
 }

@@ -83,6 +83,7 @@ impl AgentService for CertifyingDaemon {
         {
             return Err(AgentServiceError::Refused("not the agent's key".to_owned()));
         }
+
         let subject = Subject::Agent(SiteName::new("one").unwrap());
         let leaf = LeafRequest {
             spiffe_id: SpiffeId { trust_domain: self.ca.trust_domain().clone(), subject },
@@ -91,6 +92,7 @@ impl AgentService for CertifyingDaemon {
             ip_addresses: Vec::new(),
             lifetime: DAY,
         };
+
         let flaw = self.flaw.lock().unwrap().take();
         let since = if flaw == Some(Flaw::Expired) { 2 * DAY } else { Duration::ZERO };
         let unknown = (flaw == Some(Flaw::UnknownCa)).then(|| unknown_ca(self.ca.trust_domain()));
@@ -119,12 +121,14 @@ async fn start_daemon_with(agent: &PublicKey, replaced: bool, flaw: Option<Flaw>
     let (mut root_key, ca_key) = (key(Algorithm::P384), key(Algorithm::P384));
     let mut root = make_root(&root_key, &domain, DAY * 300, before).unwrap();
     let (enrolled, mut link) = (root.der().to_vec(), None);
+
     if replaced {
         let next = key(Algorithm::P384);
         link = Some(link_root(&root_key, &root, next.public_key(), &domain, now).unwrap());
         root = make_root(&next, &domain, DAY * 300, before).unwrap();
         root_key = next;
     }
+
     let ca = issue_ca(&root_key, &root, ca_key.public_key(), &domain, DAY * 30, before).unwrap();
     let ca = IssuingCa::new(domain.clone(), ca, ca_key).unwrap();
     let ips = vec!["127.0.0.1".parse().unwrap()];
@@ -133,10 +137,12 @@ async fn start_daemon_with(agent: &PublicKey, replaced: bool, flaw: Option<Flaw>
     let private = PrivatePkcs8KeyDer::from(node.key.to_pkcs8().unwrap().to_vec());
     let anchor = root.der().to_vec();
     let node = LiveIdentity::from_pkcs8(chain, enrolled.clone().into(), private).unwrap();
+
     let entry = Domain { anchors: vec![anchor.clone()], ..Domain::default() };
     let trust = Trust::new(Bundle { sequence: 1, domains: [(domain.clone(), entry)].into(), ..Bundle::default() });
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let acceptor = Acceptor::start(listener, Listener::Admin, trust, &node, Limits::default()).unwrap();
+
     let enrolment = Enrolment {
         v: Enrolment::VERSION,
         federation: FederationId::default(),
@@ -146,6 +152,7 @@ async fn start_daemon_with(agent: &PublicKey, replaced: bool, flaw: Option<Flaw>
         addresses: vec![acceptor.local_addr().to_string()],
         anchors: vec![Der(enrolled)],
     };
+
     let questions = Questions::new();
     let desk = Arc::new(CertifyingDaemon { ca, anchor, agent: agent.clone(), flaw: flaw.into() });
     let incoming = acceptor.map(|accepted| Ok::<_, std::io::Error>(accepted.stream));
@@ -231,6 +238,7 @@ async fn agent_answers_its_daemons_questions() {
     };
     let agent = Agent::new(AgentConfig::new(cluster.clone()), parts);
     tokio::spawn(answer_questions(driver.clone(), connection.link, agent.answering()));
+
     let workload = WorkloadName::new("w").unwrap();
     let events = Question::Events(workload.clone());
     // Wait a moment until the agent has connected.
@@ -243,6 +251,7 @@ async fn agent_answers_its_daemons_questions() {
         found = questions.ask(&cluster, &events).await;
     }
     assert_eq!(found, Ok(AgentAnswer::Events(Vec::new())));
+
     assert_eq!(questions.ask(&cluster, &Question::Data(workload.clone())).await, Ok(AgentAnswer::Data(Vec::new())));
     let clearing = Clearing { workload: workload.clone(), cluster: cluster.clone(), epoch: 1 };
     let cleared = questions.ask(&cluster, &Question::Clear(clearing)).await;
@@ -250,6 +259,7 @@ async fn agent_answers_its_daemons_questions() {
         cleared.unwrap_err().to_string().contains("not read the desired state yet"),
         "an agent without a desired state must not delete data"
     );
+
     driver.set_reachable(false);
     let logs = Question::Logs(LogQuery { workload, pod: None, container: None, tail: 1, since: None, previous: false });
     assert!(questions.ask(&cluster, &logs).await.unwrap_err().to_string().contains("does not answer"));
@@ -272,10 +282,12 @@ async fn answers_to_guards_are_signed_by_the_agent() {
         sessions: SessionStore::none(),
     };
     let agent = Agent::new(AgentConfig::new(enrolment.cluster), parts);
+
     let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let desk = socket.local_addr().unwrap();
     let desk_signer: Arc<dyn Signer> = signer.clone();
     tokio::spawn(serve_guards(socket, agent.guards(), desk_signer));
+
     let guard = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let question = verbund_lease::Question {
         workload: WorkloadName::new("w").unwrap(),
@@ -285,10 +297,12 @@ async fn answers_to_guards_are_signed_by_the_agent() {
     };
     let verifying = |key: &PublicKey| p256::ecdsa::VerifyingKey::from_sec1_bytes(key.point()).unwrap();
     let mut bytes = [0; 200];
+
     // An invalid datagram is not answered, so the answer belongs to the second datagram.
     guard.send_to(b"rubbish", desk).await.unwrap();
     guard.send_to(&wire::encode_question(&question), desk).await.unwrap();
     let received = tokio::time::timeout(Duration::from_secs(20), guard.recv(&mut bytes)).await.unwrap().unwrap();
+
     let answer = wire::decode_answer(&bytes[..received], &question, Some(&verifying(signer.public_key())));
     assert_eq!(answer, Ok(wire::Answer::NoLease), "an agent without a desired state must not issue grants");
     let other = verifying(key(Algorithm::P256).public_key());

@@ -49,6 +49,7 @@ mod tests {
     /// Returns one error of each variant.
     fn all() -> Vec<DirectiveError> {
         let key = KeyId::default();
+
         vec![
             DirectiveError::TooLarge { found: 1 },
             DirectiveError::TooManySignatures { found: 1 },

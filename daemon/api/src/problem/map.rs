@@ -210,6 +210,7 @@ mod tests {
     pub(crate) fn all() -> Vec<Refusal> {
         let text = || "r".to_owned();
         let key = KeyId::default();
+
         vec![
             Refusal::Malformed { reason: Phrase::Text("r".into()) },
             Refusal::TooLarge { what: Phrase::Text("w".into()), found: 2, limit: 1 },

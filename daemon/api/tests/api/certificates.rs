@@ -60,6 +60,7 @@ async fn forged_and_outdated_requests_are_refused() {
     let client = Client::new();
     let good = client.user.login(START, "CSR");
     let stranger = Person::new(9);
+
     send(&client, &stranger.login(START, "CSR")).await.problem("unknown-key");
     let forged = LoginRequest { key: client.user.key_id(), ..stranger.login(START, "CSR") };
     send(&client, &forged).await.problem("bad-signature");
@@ -68,6 +69,7 @@ async fn forged_and_outdated_requests_are_refused() {
     send(&client, &LoginRequest { signature: vec![], ..good.clone() }).await.problem("bad-signature");
     let elsewhere = LoginRequest { federation: FederationId::default(), ..good.clone() };
     send(&client, &elsewhere).await.problem("wrong-federation");
+
     for (time, fresh) in
         [(START - 300_000, true), (START + 300_000, true), (START - 300_001, false), (START + 300_001, false)]
     {
@@ -78,8 +80,10 @@ async fn forged_and_outdated_requests_are_refused() {
             assert_eq!(answer.problem("clock").more["now"], START);
         }
     }
+
     client.memory.revoke(&client.user);
     send(&client, &good).await.problem("key-revoked");
+
     assert_eq!(
         client.memory.orders.lock().unwrap().len(),
         2,

@@ -138,6 +138,7 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
         let proof: &'static str = write_asked(&client.user.asked(&events)).leak();
         (Method::GET, path.to_owned(), vec![("verbund-asked", proof)], vec![])
     };
+
     let (_, path, headers, body) = asked("/v1/workloads/kfz/data?cluster=nord-a&epoch=1");
     let clear = (Method::DELETE, path, headers, body);
     let (_, path, mut headers, _) = asked(&format!("/v1/workloads/{}/dry-run?cluster=nord-a", crate::memory::WORKLOAD));
@@ -145,6 +146,7 @@ fn examples(client: &Client) -> BTreeMap<&'static str, Example> {
     let dry_run = (Method::POST, path, headers, serde_json::to_vec(&crate::memory::workload()).unwrap());
     let login = serde_json::to_vec(&client.user.login(START, "CSR")).unwrap();
     let profile = serde_json::to_vec(&verbund_model::resource::CryptoProfile::default()).unwrap();
+
     BTreeMap::from([
         ("getLive", get("/livez")),
         ("getReady", get("/readyz")),
@@ -192,6 +194,7 @@ async fn every_operation_succeeds_as_described() {
         role: Some(CopyRole::Active),
         answer: Ok(AgentAnswer::Data(Vec::new())),
     }];
+
     let mut examples = examples(&client);
     for (path, method, operation) in apart_from_kinds() {
         let id = operation["operationId"].as_str().unwrap();
@@ -200,6 +203,7 @@ async fn every_operation_succeeds_as_described() {
         let described = template(uri.split('?').next().unwrap()).unwrap();
         assert_eq!(of_any_kind(described).unwrap_or(described), path);
         let request = request(sent.clone(), &uri, client.user.caller(), &headers, Body::from(body));
+
         if ["watch", "watchLiveDirectives"].contains(&id) {
             let answer = client.send(request).await;
             assert_eq!(answer.status(), 200);
@@ -207,6 +211,7 @@ async fn every_operation_succeeds_as_described() {
             assert!(content.contains_key(answer.headers()["content-type"].to_str().unwrap()));
             continue;
         }
+
         let answer = client.ask(request).await;
         assert!(answer.status.is_success(), "{id}: {} {:?}", answer.status, answer.body);
         let promised = operation["responses"][answer.status.as_str()]["headers"].as_object().unwrap();
@@ -214,6 +219,7 @@ async fn every_operation_succeeds_as_described() {
             assert!(answer.headers.contains_key(header.as_str()), "{id} promises {header}");
         }
     }
+
     assert!(examples.is_empty(), "{:?}", examples.keys());
 }
 
@@ -223,6 +229,7 @@ async fn security_and_methods_are_as_described() {
     let client = Client::new();
     client.memory.site("nord");
     client.memory.directives.send_replace(vec![crate::directives::held(9)]);
+
     for (path, _, operation) in apart_from_kinds() {
         let id = operation["operationId"].as_str().unwrap();
         let (sent, uri, headers, body) = examples(&client).remove(id).unwrap();
@@ -230,6 +237,7 @@ async fn security_and_methods_are_as_described() {
         let answer = client.ask(anonymous).await;
         let guarded = operation["security"] == json!([{"userCertificate": []}]);
         assert_eq!(answer.status == 401, guarded, "{id}");
+
         for other in [Method::GET, Method::POST, Method::PUT, Method::PATCH, Method::DELETE] {
             let described = DOCUMENT["paths"][path][other.as_str().to_ascii_lowercase()].is_object();
             let refused = if described {

@@ -157,6 +157,7 @@ async fn refused_directive_returns_its_problem() {
         (TakeError::Ahead { found: 2, known: 1 }, "conflict"),
         (TakeError::Failed { reason: "no disk".to_owned() }, "internal"),
     ];
+
     for (error, name) in problems {
         client.memory.faults.lock().unwrap().take = Some(error);
         client.post("/v1/directives/live", &[JSON], bytes(1)).await.problem(name);

@@ -114,6 +114,7 @@ async fn problems_contain_the_structured_refusal() {
 async fn headers_must_match_the_envelope() {
     let client = Client::new();
     let envelope = client.user.entry(1, "dns", Some(Precondition::Absent));
+
     for (header, value, name) in [
         ("idempotency-key", "\"1.2\"", "idempotency-key-mismatch"),
         ("idempotency-key", "whatever", "idempotency-key-mismatch"),
@@ -129,8 +130,10 @@ async fn headers_must_match_the_envelope() {
         }
     }
     assert_eq!(client.memory.submitted.load(Ordering::Relaxed), 0, "no envelope was submitted");
+
     let agreeing = [("idempotency-key", "\"1.1\""), ("if-none-match", "*")];
     assert_eq!(json(&client, &envelope, &agreeing).await.status, 200);
+
     let update = client.user.entry(2, "dns", Some(Precondition::Version(2)));
     assert_eq!(binary(&client, &update, &[("if-match", "\"2\""), ("idempotency-key", "1.2")]).await.status, 200);
 }
@@ -219,6 +222,7 @@ async fn each_submit_error_has_its_status() {
         subject: Some("0.2".into()),
         message: Localised::new("Zwei Knoten widersprechen sich.", "Two voters differ."),
     };
+
     for (error, status, name, retry) in [
         (SubmitError::NoLeader, 503, "no-leader", true),
         (SubmitError::OutcomeUnknown, 504, "outcome-unknown", true),
@@ -238,6 +242,7 @@ async fn each_submit_error_has_its_status() {
     ] {
         client.memory.faults.lock().unwrap().submit = Some(error.clone());
         let answer = json(&client, &envelope, &[]).await;
+
         let problem = answer.problem(name);
         assert_eq!(answer.status, status, "{error}");
         assert_eq!(answer.header("retry-after").is_some(), retry, "{error}");

@@ -128,9 +128,11 @@ async fn concurrent_requests_are_limited() {
             ))
         })
         .collect();
+
     // Let both tasks run until they wait.
     tokio::task::yield_now().await;
     client.get("/livez").await.problem("busy");
+
     for task in hanging {
         assert_eq!(task.await.unwrap().unwrap().status(), 504);
     }

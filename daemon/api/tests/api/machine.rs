@@ -169,8 +169,10 @@ async fn fill(real: &Real) {
         role,
         sites: ["nord".parse().unwrap()].into(),
     };
+
     let open = Command::OpenSession {};
     assert_eq!(real.as_admin(0, None, open.clone()).await.status, 200);
+
     for role in [UserRole::CloudServiceAnbieter, UserRole::Plattformbetreiber, UserRole::Softwarebetreiber] {
         let mut bind = bind(role);
         if let Command::BindRole { sites, .. } = &mut bind
@@ -181,8 +183,10 @@ async fn fill(real: &Real) {
         let answer = real.as_admin(1 + role as u64, None, bind).await;
         assert_eq!(answer.status, 200, "{:?}", answer.body);
     }
+
     let answer = real.as_admin(20, Some(Precondition::Absent), apply("dns")).await;
     assert_eq!(answer.status, 200, "{:?}", answer.body);
+
     for which in [0, 1] {
         assert_eq!(real.as_coordinator(which, 0, open.clone()).await.status, 200);
     }
@@ -193,12 +197,14 @@ async fn fill(real: &Real) {
         expires: START + 3_600_000,
     };
     assert_eq!(real.as_coordinator(0, 1, invite).await.status, 200);
+
     let action =
         Action::SetPolicy { name: "p".parse().unwrap(), document: Document::from_value(&json!({"a": 1})).unwrap() };
     let waiting = real.as_coordinator(0, 2, Command::Propose { action }).await;
     assert_eq!(waiting.status, 202, "{:?}", waiting.body);
     let subject = waiting.json()["outcome"]["accepted"]["waiting"]["subject"].as_str().unwrap().parse().unwrap();
     assert_eq!(real.as_coordinator(1, 1, Command::Approve { subject }).await.status, 200);
+
     for (sequence, command) in (30..).zip(placing()) {
         let answer = real.as_admin(sequence, None, command).await;
         assert_eq!(answer.status, 200, "{:?}", answer.body);
@@ -219,6 +225,7 @@ fn placing() -> Vec<Command> {
         "name": "nord-c5", "subject": {"cluster": "nord-a"}, "kind": "c5", "issuer": "BSI", "document": "ab".repeat(32),
         "validUntil": START + 86_400_000,
     });
+
     vec![
         Command::SetSiteFacts { site: name("nord"), facts: serde_json::from_value(facts).unwrap() },
         Command::ApplyCluster {
@@ -300,9 +307,11 @@ async fn planner_answers_match_the_description() {
 async fn resources_match_the_description() {
     let real = Real::new();
     fill(&real).await;
+
     for kind in Kind::ALL {
         let page = real.get(&format!("/v1/{}", kind.plural())).await.json();
         let items = page["items"].as_array().unwrap();
+
         // Only nodes, agents, customers, several coordinators or sealing clients create these kinds. `model.rs` has
         // examples of them.
         let of_nodes = [Kind::Lease, Kind::Presence, Kind::Verdict, Kind::Incident];
@@ -319,6 +328,7 @@ async fn resources_match_the_description() {
         ]
         .concat();
         assert_eq!(items.is_empty(), none.contains(kind), "{kind}");
+
         // Answers with selected fields must match the description, too.
         let parts = real.get(&format!("/v1/{}?fields=metadata.name", kind.plural())).await.json();
         assert_eq!(parts["items"].as_array().unwrap().len(), items.len(), "{kind}");
@@ -330,6 +340,7 @@ async fn resources_match_the_description() {
             assert_eq!(one.header("etag").unwrap().trim_matches('"'), item["metadata"]["resourceVersion"].to_string());
         }
     }
+
     assert_valid(&named("Genesis"), &real.get("/v1/genesis").await.json());
 }
 
@@ -339,14 +350,17 @@ async fn session_document_contains_the_values_for_signing() {
     let path = format!("/v1/sessions/{}", real.admin.key_id());
     let document = real.get(&path).await.json();
     assert_eq!(document["now"], json!(START), "`now` is the node's clock, not the time of the last entry");
+
     // Commands of the first release do not know this field, and reject unknown ones.
     let headers = [("accept", "application/json, */*;q=0.1")];
     let first = request(Method::GET, &path, real.admin.caller(), &headers, Body::empty());
     let first = tower::ServiceExt::oneshot(real.router.clone(), first).await.unwrap().into_body();
     let first: Value = serde_json::from_slice(&first.collect().await.unwrap().to_bytes()).unwrap();
     assert!(first["now"].is_null() && first["time"].is_u64());
+
     let read = async || serde_json::from_slice::<SessionDocument>(&real.get(&path).await.body).unwrap();
     assert_eq!((read().await.federation, read().await.session), (real.id, None));
+
     real.as_admin(0, None, Command::OpenSession {}).await;
     let delete = Command::DeleteCatalogueEntry { name: "none".parse().unwrap() };
     let refused = real.as_admin(4, None, delete).await;
@@ -360,8 +374,10 @@ async fn preconditions_are_enforced() {
     let real = Real::new();
     fill(&real).await;
     let version: u64 = real.get("/v1/catalogue/dns").await.header("etag").unwrap().trim_matches('"').parse().unwrap();
+
     real.as_admin(21, Some(Precondition::Absent), apply("dns")).await.problem("already-exists");
     real.as_admin(22, Some(Precondition::Version(version + 1)), apply("dns")).await.problem("version-mismatch");
+
     let update = Command::ApplyCatalogueEntry {
         name: "dns".parse().unwrap(),
         organisation: "o".parse().unwrap(),
@@ -374,8 +390,10 @@ async fn preconditions_are_enforced() {
     };
     let envelope = real.admin.envelope(&statement);
     let tag = format!("\"{version}\"");
+
     let first = real.send(&envelope, &[("if-match", &tag), ("idempotency-key", "\"1.23\"")]).await;
     let again = real.send(&envelope, &[("idempotency-key", "1.23")]).await;
+
     assert_eq!(first.status, 200);
     assert_eq!(first.json()["outcome"], again.json()["outcome"]);
     assert_eq!(first.header("etag"), real.get("/v1/catalogue/dns").await.header("etag"));

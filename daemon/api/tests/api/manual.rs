@@ -17,6 +17,7 @@ fn manual_has_correct_keys_ids_and_signatures() {
     let secret = |digits: &str| data_encoding::HEXUPPER.decode(digits.as_bytes()).unwrap();
     let small = p256::ecdsa::SigningKey::from_slice(&secret(P256)).unwrap();
     let large = p384::ecdsa::SigningKey::from_slice(&secret(P384)).unwrap();
+
     let (of_small, of_large): (p256::ecdsa::Signature, p384::ecdsa::Signature) =
         (small.sign(&message), large.sign(&message));
     let points = [
@@ -24,6 +25,7 @@ fn manual_has_correct_keys_ids_and_signatures() {
         large.verifying_key().to_sec1_point(false).as_bytes().to_vec(),
     ];
     let signatures = [of_small.to_bytes().to_vec(), of_large.to_bytes().to_vec()];
+
     for ((algorithm, point), signature) in [Algorithm::P256, Algorithm::P384].into_iter().zip(points).zip(signatures) {
         let key = PublicKey::from_point(algorithm, point).unwrap();
         let signature = normalise(algorithm, &signature).unwrap();

@@ -79,6 +79,7 @@ impl ReadState for State {
                 "choices": [{"cluster": "nord-a", "role": "active", "score": score}],
             })
         };
+
         let plan = || {
             let copy = json!({
                 "cluster": "nord-a", "role": "active", "epoch": 1, "generation": 1, "since": START, "phase": "pending",
@@ -90,6 +91,7 @@ impl ReadState for State {
             let plan = json!({"placement": placement, "changed": true, "report": report(json!([]))});
             json!({"index": self.index, "plan": plan, "hash": "ab".repeat(32), "closed": null})
         };
+
         let missing = || Refusal::NotFound { what: Phrase::Text("a workload in memory".to_owned()) };
         let answer = match question {
             Question::Apply(_) => plan(),
@@ -257,6 +259,7 @@ impl Memory {
         if !PureVerifier.verify(&key.key, &signed.message, signed.signature) {
             return Err(Refusal::BadSignature { key: envelope.key }.into());
         }
+
         let slot = (envelope.key, statement.session, statement.sequence);
         if let Some((hash, first)) = state.answers.get(&slot) {
             return if *hash == envelope.payload_hash() {
@@ -265,6 +268,7 @@ impl Memory {
                 Err(Refusal::SequenceReused { sequence: statement.sequence }.into())
             };
         }
+
         state.index += 1;
         let index = state.index;
         let (outcome, event) = match carry_out(&mut state, &statement) {
@@ -273,6 +277,7 @@ impl Memory {
         };
         let submitted = Submitted { index, outcome };
         state.answers.insert(slot, (envelope.payload_hash(), submitted.clone()));
+
         drop(state);
         self.publish(event.into_iter().collect());
         Ok(submitted)
@@ -287,6 +292,7 @@ impl Memory {
 
 fn carry_out(state: &mut State, statement: &Statement) -> Result<(Accepted, Option<Event>), Refusal> {
     let version = state.index;
+
     match &statement.command {
         Command::OpenSession {} => {
             let until = START + 86_400_000;
@@ -438,6 +444,7 @@ impl Federation for Port {
         if let Some(error) = self.0.faults.lock().unwrap().audit.clone() {
             return Err(error);
         }
+
         let text = format!("{from:?}..={to:?}\n");
         let mut chunks = vec![Ok(Bytes::from(text)), Ok(Bytes::from_static(b"end\n"))];
         if from == Some(13) {
@@ -449,6 +456,7 @@ impl Federation for Port {
         if manifest {
             chunks.insert(1, Ok(Bytes::from_static(b"manifest\n")));
         }
+
         Ok(stream::iter(chunks).boxed())
     }
 
@@ -528,6 +536,7 @@ pub fn status() -> Status {
         message: verbund_api::Localised::new("Der Speicher füllt sich.", "The disk is filling up."),
     };
     let life = CoordinatorLife { key: KeyId::default(), proven: START, expires: START + 1, leaves: START + 2 };
+
     Status {
         federation: FederationRef { id: federation_id(), name: "dvc".parse().unwrap(), generation: 0 },
         site: "nord".parse().unwrap(),

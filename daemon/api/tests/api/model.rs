@@ -175,6 +175,7 @@ fn signed() -> SignedFinding {
 fn placing_commands() -> Vec<Command> {
     let (workload, cluster): (WorkloadName, ClusterName) = (name("w"), name("c"));
     let report = CopyReport { workload: workload.clone(), epoch: 1, phase: CopyPhase::Failed { reason: "r".into() } };
+
     vec![
         Command::SetSiteFacts { site: name("s"), facts: facts() },
         Command::SetSiteMaintenance { site: name("s"), maintenance: maintenance() },
@@ -382,6 +383,7 @@ fn commands() -> Vec<Command> {
     let key = Person::new(1).public();
     let roles = BTreeSet::from([OrgRole::CloudIntegrator, OrgRole::PortalNutzende]);
     let (organisation, user): (OrgName, UserId) = (name("o"), name("u"));
+
     vec![
         Command::OpenSession {},
         Command::ProveCoordinator {},
@@ -524,8 +526,10 @@ fn planner_reasons_match_their_schema() {
         json!({"sameSite": {"site": "s", "other": "c"}}),
         json!({"distance": {"other": "s", "found": 99, "wanted": 200, "exception": true}}),
     ];
+
     let described = DOCUMENT["components"]["schemas"]["ReasonWith"]["properties"].as_object().unwrap();
     assert_eq!(all.len(), described.len() + 1, "one reason is a string without fields");
+
     let mut rules = BTreeSet::new();
     for value in all {
         let reason: Reason = read(value.clone());
@@ -533,6 +537,7 @@ fn planner_reasons_match_their_schema() {
         assert_valid(&named("Reason"), &value);
         assert_eq!(serde_json::to_value(&reason).unwrap(), value);
     }
+
     let strings = |values: &[Rule]| -> Vec<Value> { values.iter().map(|rule| json!(rule)).collect() };
     let described = DOCUMENT["components"]["schemas"]["Rule"]["enum"].as_array().unwrap();
     assert_eq!(*described, strings(Rule::ALL));
@@ -545,6 +550,7 @@ fn placement_resources_match_their_schemas() {
     fn held<T>(value: T) -> std::sync::Arc<Versioned<T>> {
         std::sync::Arc::new(Versioned { version: 1, created: 0, changed: 1, value })
     }
+
     let placement = |waiting: Value, phase: Value, cause: Value| -> Placement {
         read(json!({
             "workload": "w", "epoch": 1, "waiting": waiting, "target": "c", "cause": cause, "home": "d", "change": "chg-1",
@@ -562,6 +568,7 @@ fn placement_resources_match_their_schemas() {
     ];
     let phases =
         [json!("pending"), json!({"starting": {"reason": "r"}}), json!("ready"), json!({"failed": {"reason": "r"}})];
+
     let placements = waits.iter().cycle().zip(phases.iter().cycle()).zip([
         json!("applied"),
         json!({"verdict": {"index": 1}}),
@@ -577,6 +584,7 @@ fn placement_resources_match_their_schemas() {
     let verdict = |finding| Verdict { index: 1, finding, by: vec![signed()], remaining: vec![name("w")] };
     objects.extend(findings().into_iter().map(|finding| Object::Verdict(held(verdict(finding)))));
     let (workload, organisation): (WorkloadName, OrgName) = (name("w"), name("o"));
+
     objects.extend([
         Object::Cluster(held(Cluster {
             name: name("c"),
@@ -644,6 +652,7 @@ fn placement_resources_match_their_schemas() {
         Object::CryptoProfile(held(CryptoProfile::default())),
         Object::CryptoAbility(held(crypto_ability())),
     ]);
+
     for object in objects {
         assert_resource(&serde_json::to_value(object.render()).unwrap());
     }
@@ -686,14 +695,17 @@ fn outcomes_and_results_match_their_schemas() {
         Accepted::Proven { until: 1 },
     ];
     each_variant("Accepted", &accepted);
+
     let refusal = Refusal::Suspended { what: Phrase::Text("o".into()) };
     let outcome = Outcome::Accepted(accepted[0].clone());
     each_variant("Outcome", &[outcome.clone(), Outcome::Refused(refusal.clone())]);
+
     let failed = |refusal| StreamAnswer::Failed { problem: "p".into(), status: 403, detail: "d".into(), refusal };
     let answers = [StreamAnswer::Outcome { index: 1, outcome }, failed(Some(refusal)), failed(None)];
     each_variant("StreamAnswer", &answers);
     let result = StreamResult { ordinal: 0, answer: answers[0].clone() };
     assert_valid(&named("StreamResult"), &serde_json::to_value(&result).unwrap());
+
     // Frames in postcard carry the same values as frames in JSON.
     let bytes = postcard::to_stdvec(&answers.to_vec()).unwrap();
     assert_eq!(postcard::from_bytes::<Vec<StreamAnswer>>(&bytes).unwrap(), answers);
@@ -705,6 +717,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     fn held<T>(value: T) -> std::sync::Arc<Versioned<T>> {
         std::sync::Arc::new(Versioned { version: 1, created: 0, changed: 1, value })
     }
+
     let invitation = |used| Invitation {
         key: Person::new(1).public(),
         site: name("s"),
@@ -728,6 +741,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
         approvals: [KeyId::default()].into(),
         done: false,
     };
+
     let mut objects = vec![
         Object::Invitation(held(invitation(InvitationUse::Open))),
         Object::Invitation(held(invitation(InvitationUse::Revoked))),
@@ -737,6 +751,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
         Object::Admission(held(admission(None, Some(refusal)))),
     ];
     objects.extend(actions().into_iter().map(|action| Object::Proposal(held(proposal(action)))));
+
     let recorded = |(order, beside)| RecordedDirective {
         hash: Hash([1; 32]),
         number: 1,
@@ -758,6 +773,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
         effective,
     };
     objects.extend([None, Some(1_790_000_000_000)].map(|effective| Object::Appointment(held(appointment(effective)))));
+
     objects.push(Object::Contact(held(Contact { organisation: name("o"), contact: "o@example.org".into() })));
     let (evidence, reason, by) = (name("e"), "r".to_owned(), KeyId::default());
     objects.push(Object::EvidenceReview(held(EvidenceReview { evidence, version: 1, accepted: false, reason, by })));
@@ -777,6 +793,7 @@ fn resources_that_new_federations_lack_match_their_schemas() {
     objects.push(Object::Statement(held(ordering::statement())));
     let beside = [None, Some(Hash([3; 32])), None];
     objects.extend(orders().into_iter().zip(beside).map(|both| Object::Directive(held(recorded(both)))));
+
     for object in objects {
         assert_resource(&serde_json::to_value(object.render()).unwrap());
     }
@@ -792,6 +809,7 @@ fn crypto_plans_match_their_schema() {
     use verbund_model::crypto::{CryptoPlan, Obstacle, RetiringKey, Straggler};
     let (default, field, text) = (CryptoProfile::default(), ProfileField::Groups, || "x".to_owned());
     let ability = crypto_ability();
+
     let obstacles = vec![
         Obstacle::Silent {},
         Obstacle::Groups { can: ability.groups },
@@ -799,6 +817,7 @@ fn crypto_plans_match_their_schema() {
         Obstacle::Key { key: KeyId::default(), algorithm: Algorithm::P256 },
     ];
     each_variant("CryptoObstacle", &obstacles);
+
     let reasons = [
         None,
         Some(NotUpwards::Version { found: 1, wanted: 2 }),
@@ -808,6 +827,7 @@ fn crypto_plans_match_their_schema() {
         Some(NotUpwards::Weaker { field, added: text(), strongest: text() }),
         Some(NotUpwards::Dropped { field, dropped: text() }),
     ];
+
     for downwards in reasons {
         let straggler =
             Straggler { node: NodeId::mint(0, 2), site: name("s"), voter: true, obstacles: obstacles.clone() };

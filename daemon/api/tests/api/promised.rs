@@ -58,10 +58,12 @@ fn contents(of: &'static Value) -> Value {
 fn first_release_api_is_still_described() {
     let promised: Value = serde_json::from_str(PROMISED).unwrap();
     let mut gone = Vec::new();
+
     for (name, operation) in promised["operations"].as_object().unwrap() {
         let (method, path) = name.split_once(' ').unwrap();
         let now = &DOCUMENT["paths"][path][method.to_ascii_lowercase()];
         assert!(now.is_object(), "{name} is gone");
+
         let parameters: BTreeMap<String, bool> = now["parameters"]
             .as_array()
             .unwrap()
@@ -74,9 +76,11 @@ fn first_release_api_is_still_described() {
             assert!(!required || before.get(parameter) == Some(&true), "{name} demands {parameter}");
         }
         gone.extend(before.keys().filter(|p| !parameters.contains_key(*p)).map(|p| format!("{name}: {p}")));
+
         if operation["body"].is_object() {
             gone.extend(missing(&operation["body"], &contents(&now["requestBody"]), &format!("{name} body")));
         }
+
         for (status, answer) in operation["answers"].as_object().unwrap() {
             let now = resolve(&now["responses"][status]);
             assert!(now.is_object(), "{name}: {status} is gone");
@@ -88,10 +92,12 @@ fn first_release_api_is_still_described() {
             }
         }
     }
+
     for (plural, kind) in promised["kinds"].as_object().unwrap() {
         let answer = &DOCUMENT["paths"][format!("/v1/{plural}/{{name}}")]["get"]["responses"]["200"];
         gone.extend(missing(kind, &contents(answer)["application/json"], plural));
     }
     gone.extend(missing(&promised["problem"], &fields(&DOCUMENT["components"]["schemas"]["Problem"]), "Problem"));
+
     assert!(gone.is_empty(), "{}", gone.join("\n"));
 }

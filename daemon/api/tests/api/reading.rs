@@ -157,9 +157,11 @@ async fn invalid_query_names_its_parameter() {
         let problem = client.get(&format!("/v1/sites?{query}")).await.problem("bad-query");
         assert_eq!(problem.more["parameter"], parameter, "{query}");
     }
+
     for query in ["limit=-1", "limit=x", "limit=1&limit=2", "consistency=strong", "what=1", "consistency=", "limit="] {
         client.get(&format!("/v1/sites?{query}")).await.problem("bad-query");
     }
+
     for query in ["limit=1", "what=1", "continue=x", "fields=."] {
         client.get(&format!("/v1/sites/nord?{query}")).await.problem("bad-query");
     }

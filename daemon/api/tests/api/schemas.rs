@@ -104,6 +104,7 @@ fn check_operation(method: &Method, template: &str, answer: &Answer) {
         assert!(*method == Method::HEAD || answer.status == 405, "{method} {template}: {}", answer.status);
         return;
     }
+
     let what = format!("{method} {template}: {} {:?}", answer.status, String::from_utf8_lossy(&answer.body));
     let response = resolve(&operation["responses"][answer.status.as_str()]);
     assert!(response.is_object(), "not described: {what}");
@@ -111,12 +112,14 @@ fn check_operation(method: &Method, template: &str, answer: &Answer) {
         let described = response["headers"].as_object().unwrap().keys().any(|d| d.eq_ignore_ascii_case(name.as_str()));
         assert!(described || answer.status.as_u16() >= 400, "header {name} not described: {what}");
     }
+
     let Some(content) = response["content"].as_object() else {
         assert!(answer.body.is_empty(), "{what}");
         return;
     };
     let media_type = answer.header("content-type").unwrap().split(';').next().unwrap();
     let schema = &content.get(media_type).unwrap_or_else(|| panic!("{media_type} not described: {what}"))["schema"];
+
     if media_type.ends_with("/json") || media_type.ends_with("problem+json") {
         assert_valid(&validator(schema), &answer.json());
     }
@@ -139,9 +142,11 @@ fn undescribed_answers_fail_the_check() {
         let document = json!({"type": format!("urn:verbund:problem:{name}"), "title": "t", "status": 404, "detail": "d", "instance": "urn:x"});
         answer(404, "application/problem+json", &document.to_string())
     };
+
     let passes = |answer: Answer| {
         std::panic::catch_unwind(move || check_answer(&Method::GET, "/v1/sites/nord", &answer)).is_ok()
     };
+
     assert!(passes(problem("not-found")));
     for wrong in [
         problem("range-not-held"),

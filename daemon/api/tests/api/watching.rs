@@ -68,6 +68,7 @@ fn parse(block: &str) -> Option<Message> {
     let field = |name: &str| block.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix(": ").map(str::to_owned));
     let data = field("data")?;
     let id = field("id");
+
     Some(match field("event").unwrap().as_str() {
         "resource" => {
             assert_eq!(id, None);
@@ -169,12 +170,14 @@ async fn resumed_watch_has_no_gaps_or_repeats() {
     client.memory.put_together(&["f", "g"]);
     let wanted = ["2.0 a", "3.0 b", "3.1 c", "3.2 d", "4.0 e", "5.0 f", "5.1 g"];
     let ids: Vec<&str> = wanted.iter().map(|w| &w[..3]).collect();
+
     for (stop, id) in ids.iter().enumerate() {
         let mut watch = Watch::open(&client, "/v1/watch?from=0&kinds=sites", &[("last-event-id", id)]).await;
         for want in &wanted[stop + 1..] {
             let (id, name) = want.split_once(' ').unwrap();
             assert_eq!(watch.next().await, Some(change(id, name)), "resumed behind {}", ids[stop]);
         }
+
         client.memory.site("next");
         let newest = client.memory.state().index;
         // After the last change, only bookmarks and newer changes follow.
@@ -189,6 +192,7 @@ async fn resumed_watch_has_no_gaps_or_repeats() {
             }
         }
     }
+
     let mut whole = Watch::open(&client, "/v1/watch?from=3&kinds=sites", &[]).await;
     assert_eq!(whole.next().await, Some(change("4.0", "e")), "a position without a part is behind the whole entry");
     let mut part = Watch::open(&client, "/v1/watch?from=3.1&kinds=sites", &[]).await;

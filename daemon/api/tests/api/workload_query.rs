@@ -50,6 +50,7 @@ async fn agents_receive_the_question_with_its_proof() {
         copy("nord-a", CopyRole::Active, Ok(AgentAnswer::Logs(lines))),
         copy("sued-a", CopyRole::Standby, Err(NoAnswer::NotConnected)),
     ];
+
     let query = LogQuery {
         workload: "kfz".parse().unwrap(),
         pod: Some("web-1".into()),
@@ -62,8 +63,10 @@ async fn agents_receive_the_question_with_its_proof() {
     let proof = client.user.asked(&question);
     let path = "/v1/workloads/kfz/logs?pod=web-1&container=main&tail=7&since=1790000000000&previous=true";
     let headers = [("verbund-asked", &*write_asked(&proof)), ("accept-language", "de")];
+
     let answer = client.get_with(path, &headers).await;
     assert_eq!(answer.status, 200);
+
     let said = answer.json();
     assert_eq!(
         said["copies"][0]["found"][0],
@@ -72,6 +75,7 @@ async fn agents_receive_the_question_with_its_proof() {
     assert_eq!((&said["copies"][0]["failed"], &said["copies"][1]["found"]), (&Value::Null, &Value::Null));
     assert_eq!(said["copies"][1]["failed"]["reason"], "notConnected");
     assert!(said["copies"][1]["failed"]["detail"].as_str().unwrap().contains("mit keinem erreichbaren Knoten"));
+
     // The agents get exactly the question that was signed.
     let asked = client.memory.asked.lock().unwrap().pop().unwrap();
     assert_eq!((&asked.question, &asked.by, asked.cluster), (&question, &proof, None));
@@ -94,12 +98,15 @@ async fn cluster_parameter_selects_one_copy() {
         copy("nord-a", CopyRole::Active, Ok(AgentAnswer::Events(vec![event]))),
         copy("sued-a", CopyRole::Standby, Ok(AgentAnswer::Logs(Vec::new()))),
     ];
+
     let said = ask(&client, "/v1/workloads/kfz/events?cluster=nord-a", "en").await.json();
     assert_eq!(said["copies"].as_array().unwrap().len(), 1);
     assert_eq!(said["copies"][0]["found"][0]["reason"], "BackOff");
+
     // An agent that answers another question counts as failed.
     let said = ask(&client, "/v1/workloads/kfz/events?cluster=sued-a", "en").await.json();
     assert_eq!(said["copies"][0]["failed"]["reason"], "failed");
+
     ask(&client, "/v1/workloads/kfz/events?cluster=west-a", "en").await.problem("not-found");
 }
 
@@ -118,9 +125,11 @@ async fn leftover_data_is_listed_and_deleted() {
     let gone = CopyAnswer { role: None, ..copy("nord-a", CopyRole::Active, Ok(AgentAnswer::Data(vec![data]))) };
     *client.memory.agent_answers.lock().unwrap() =
         vec![gone, copy("sued-a", CopyRole::Active, Ok(AgentAnswer::Data(Vec::new())))];
+
     let said = ask(&client, "/v1/workloads/kfz/data", "en").await.json();
     assert_eq!((&said["copies"][0]["role"], &said["copies"][1]["found"]), (&Value::Null, &json!([])));
     assert_eq!(said["copies"][0]["found"][0]["objects"][0]["size"], "1Gi");
+
     // A deletion must name both the cluster and the epoch.
     let clearing = Clearing { workload: "kfz".parse().unwrap(), cluster: "nord-a".parse().unwrap(), epoch: 4 };
     let question = Question::Clear(clearing);
@@ -129,9 +138,11 @@ async fn leftover_data_is_listed_and_deleted() {
         let headers = [("verbund-asked", &*proof)];
         client.ask(request(Method::DELETE, path, client.user.caller(), &headers, Body::empty())).await
     };
+
     assert_eq!(delete("/v1/workloads/kfz/data?cluster=nord-a&epoch=4").await.status, 200);
     let asked = client.memory.asked.lock().unwrap().pop().unwrap();
     assert_eq!((asked.question, asked.cluster.unwrap().as_str()), (question, "nord-a"));
+
     delete("/v1/workloads/kfz/data?cluster=nord-a").await.problem("bad-query");
     delete("/v1/workloads/kfz/data?epoch=4").await.problem("bad-query");
     assert!(client.memory.asked.lock().unwrap().iter().all(|asked| !matches!(asked.question, Question::Clear(_))));
@@ -145,15 +156,18 @@ async fn request_fails_only_if_every_site_refuses() {
         *client.memory.agent_answers.lock().unwrap() =
             vec![copy("nord-a", CopyRole::Active, nord), copy("sued-a", CopyRole::Standby, sued)];
     };
+
     all([Err(refused()), Err(refused())]);
     let problem = ask(&client, "/v1/workloads/kfz/logs", "de").await.problem("not-authorised");
     assert!(problem.detail.contains("Berechtigt"), "{}", problem.detail);
+
     // If only one site refuses, the other's answer is returned.
     all([Err(refused()), Ok(AgentAnswer::Logs(vec![line("x", None)]))]);
     let said = ask(&client, "/v1/workloads/kfz/logs", "de").await.json();
     assert_eq!(said["copies"][0]["failed"]["reason"], "refused");
     assert!(said["copies"][0]["failed"]["detail"].as_str().unwrap().contains("Berechtigt"));
     assert_eq!(said["copies"][1]["found"][0]["text"], "x");
+
     for (why, reason) in [
         (NoAnswer::Silent, "silent"),
         (NoAnswer::Older, "older"),
@@ -164,6 +178,7 @@ async fn request_fails_only_if_every_site_refuses() {
         let said = ask(&client, "/v1/workloads/kfz/logs", "en").await.json();
         assert_eq!(said["copies"][0]["failed"]["reason"], reason);
     }
+
     // A workload that is placed nowhere has no copies that could answer.
     client.memory.agent_answers.lock().unwrap().clear();
     assert_eq!(ask(&client, "/v1/workloads/kfz/logs", "en").await.json()["copies"], json!([]));
@@ -178,6 +193,7 @@ async fn invalid_questions_never_reach_the_agents() {
     }
     let huge = "A".repeat(30_000);
     client.get_with("/v1/workloads/kfz/logs", &[("verbund-asked", &huge)]).await.problem("bad-header");
+
     for bad in
         ["tail=10001", "tail=-1", "pod=", "since=now", "previous=1", "follow=true", "cluster=Nord!", "tail=1&tail=2"]
     {
@@ -185,9 +201,11 @@ async fn invalid_questions_never_reach_the_agents() {
     }
     ask(&client, &format!("/v1/workloads/kfz/logs?pod={}", "p".repeat(254)), "en").await.problem("bad-query");
     ask(&client, "/v1/workloads/kfz/events?tail=5", "en").await.problem("bad-query");
+
     ask(&client, "/v1/workloads/Kfz!/logs", "en").await.problem("malformed");
     ask(&client, "/v1/workloads/unknown/logs", "en").await.problem("not-found");
     assert!(client.memory.asked.lock().unwrap().is_empty());
+
     // A revoked key is refused before any agent is asked.
     client.memory.revoke(&client.user);
     ask(&client, "/v1/workloads/kfz/logs", "en").await.problem("unauthenticated");

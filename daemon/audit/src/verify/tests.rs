@@ -127,6 +127,7 @@ fn every_changed_byte_is_located() {
         (8, 2, 2),
         "control: the unchanged export is valid"
     );
+
     let mut changed = export.clone();
     let mut flip = |at: usize, bits: u8| {
         changed[at] ^= bits;
@@ -134,13 +135,16 @@ fn every_changed_byte_is_located() {
         changed[at] ^= bits;
         bad.unwrap_or_else(|| panic!("byte {at} ^ {bits:#04x} was not detected"))
     };
+
     for at in 0..MAGIC.len() {
         assert_eq!(flip(at, 0x01), Bad::NoExport, "byte {at}");
     }
+
     let all = frames(&export);
     assert_eq!(all.last().map(|f| (f.0, f.2)), Some((END, export.len())), "every byte is in a frame");
     let kinds: BTreeSet<u8> = all.iter().map(|f| f.0).collect();
     assert_eq!(kinds, BTreeSet::from([GENESIS, RECORD, HEAD, END]));
+
     for (kind, begin, end, index) in all {
         for other in 1..=u8::MAX {
             let bad = flip(begin, other);
@@ -187,6 +191,7 @@ fn truncated_export_is_reported() {
     let world = World::shared();
     let export = world.export();
     let all = frames(&export);
+
     for (_, begin, end, index) in &all {
         for cut in [*begin, (*begin + *end) / 2] {
             let bad = check(&export[..cut], any()).unwrap_err();
@@ -194,6 +199,7 @@ fn truncated_export_is_reported() {
             assert!(matches!(bad, Bad::Cut { .. }) && close, "{cut}: {bad}");
         }
     }
+
     // With a new last frame, an export that ends at signed heads is valid, but older.
     let signed: Vec<u64> = world.heads.keys().copied().collect();
     for length in (1..world.last()).rev() {
@@ -219,6 +225,7 @@ fn truncated_export_is_reported() {
 fn history_rewritten_by_one_site_has_no_majority() {
     let world = World::shared();
     let forged = world.without(world.last() / 2);
+
     // The site signs its own heads, and omits those of the others.
     let mut heads = std::collections::BTreeMap::new();
     for index in world.heads.keys().filter(|index| forged.at(**index).is_some()) {
@@ -230,6 +237,7 @@ fn history_rewritten_by_one_site_has_no_majority() {
             vec![SignedHead { federation: world.federation, generation: 0, head, node: *node, signature }],
         );
     }
+
     let end = forged.state().head();
     let (node, key) = &world.nodes[0];
     let signature = key.sign(&SignedHead::message(&world.federation, 0, &end, *node)).unwrap();
@@ -237,10 +245,12 @@ fn history_rewritten_by_one_site_has_no_majority() {
         end.index,
         vec![SignedHead { federation: world.federation, generation: 0, head: end, node: *node, signature }],
     );
+
     let bad = check(&world.export_of(&forged, &heads), any()).unwrap_err();
     let Bad::Unsigned { from, signed, sites, .. } = bad else { panic!("{bad}") };
     assert_eq!((signed, sites), (1, 3));
     assert!(from <= world.last() / 2);
+
     // Control: in the real history, this site's signature is one of three.
     assert!(check(&world.export(), any()).unwrap().signed_by.len() == 3);
 }
@@ -288,6 +298,7 @@ fn backup_up_to(world: &World, last: u64) -> Vec<u8> {
         writer.record(record).unwrap();
         world.heads.get(&index).into_iter().flatten().for_each(|head| writer.head(head).unwrap());
     }
+
     let state = world.history.at(last).unwrap();
     let (node, key) = &world.nodes[0];
     let sign = |bytes, sha256| {
@@ -306,6 +317,7 @@ fn backup_up_to(world: &World, last: u64) -> Vec<u8> {
         let signature = Der(key.sign(&manifest.message()).unwrap());
         Ok(SignedManifest { manifest, signature })
     };
+
     writer.manifest(sign).unwrap();
     writer.finish().unwrap()
 }
@@ -317,6 +329,7 @@ fn manifest_is_valid_only_for_its_backup() {
     let manifest = check(&whole, any()).unwrap().manifest.unwrap();
     assert_eq!((manifest.node, manifest.head.index), (world.nodes[0].0, 12));
     assert_eq!(check(&world.export(), any()).unwrap().manifest, None, "an export without a manifest is not a backup");
+
     let parts = |backup: &[u8]| -> Vec<Vec<u8>> {
         let all = frames(backup).into_iter().filter(|frame| frame.0 != END);
         all.map(|(_, begin, end, _)| backup[begin..end].to_vec()).collect()
@@ -325,6 +338,7 @@ fn manifest_is_valid_only_for_its_backup() {
     let mut changed = parts(&whole);
     let last = changed.len() - 1;
     assert_eq!(assembled(&changed), whole, "control: the unchanged parts form the same backup");
+
     for at in 5..changed[last].len() {
         changed[last][at] ^= 1;
         let bad = check(&assembled(&changed), any()).unwrap_err();
@@ -334,10 +348,12 @@ fn manifest_is_valid_only_for_its_backup() {
         );
         changed[last][at] ^= 1;
     }
+
     // The manifest of an older backup, then a record after the manifest.
     let mut other = changed.clone();
     other[last] = parts(&backup_up_to(world, 8)).pop().unwrap();
     assert!(matches!(check(&assembled(&other), any()), Err(Bad::Manifest { .. })));
+
     let record = changed.iter().rev().find(|frame| frame[0] == RECORD).unwrap().clone();
     changed.push(record);
     assert!(matches!(check(&assembled(&changed), any()), Err(Bad::Frame { kind: RECORD, .. })));

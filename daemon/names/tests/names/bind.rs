@@ -110,6 +110,7 @@ impl Named {
     pub fn prepare_with(port: u16, (algorithm, name): (&str, &str), records: &str) -> Self {
         let (directory, text) = (tempfile::tempdir().unwrap(), key_text(algorithm, name));
         let key = key_file(&directory, &text);
+
         let config = format!(
             r#"include "{}";
             options {{
@@ -134,6 +135,7 @@ impl Named {
             directory.path().display(),
         );
         fs::write(directory.path().join("named.conf"), config).unwrap();
+
         let zone =
             format!("$TTL 3600\n@ SOA ns hostmaster 1 3600 600 86400 3600\n@ NS ns\nns A 127.0.0.1\n{records}\n");
         fs::write(directory.path().join("zone"), zone).unwrap();

@@ -64,11 +64,13 @@ fn damaged_packets_get_a_valid_small_response_or_none() {
         with_edns(&longest, RecordType::ANY),
     ];
     let (zones, mut random, mut codes) = (Zones::example(), StdRng::seed_from_u64(53), BTreeSet::new());
+
     for _ in 0..100_000 {
         let mut packet = samples[random.random_range(0..samples.len())].clone();
         for _ in 0..random.random_range(1..4) {
             damage(&mut packet, &mut random);
         }
+
         for (transport, limit) in [(Transport::Udp, 1232), (Transport::UdpAboveRate, packet.len())] {
             let Some((bytes, code)) = respond(&zones, &packet, transport) else { continue };
             let response = Message::from_vec(&bytes).unwrap_or_else(|error| panic!("{error}: {packet:?}"));
@@ -77,6 +79,7 @@ fn damaged_packets_get_a_valid_small_response_or_none() {
             codes.insert(u16::from(code));
         }
     }
+
     // The packets reach every branch: NOERROR, FORMERR, NXDOMAIN, NOTIMP, REFUSED and BADVERS.
     assert_eq!(codes, BTreeSet::from([0, 1, 3, 4, 5, 16]));
 }

@@ -63,6 +63,7 @@ fn packets_that_do_not_answer_the_query_are_ignored() {
     let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
     let address = socket.local_addr().unwrap();
     let sender = socket.try_clone().unwrap();
+
     let server = std::thread::spawn(move || {
         let mut packet = [0; 512];
         let (length, client) = sender.recv_from(&mut packet).unwrap();
@@ -72,12 +73,14 @@ fn packets_that_do_not_answer_the_query_are_ignored() {
             response.queries = queries;
             response.to_vec().unwrap()
         };
+
         let other_id = response(asked.id.wrapping_add(1), asked.queries.clone());
         let other_name = response(asked.id, query("other.example.", RecordType::A).queries);
         for packet in [vec![], vec![0xff; 600], packet[..length].to_vec(), other_id, other_name] {
             sender.send_to(&packet, client).unwrap();
         }
     });
+
     assert_eq!(probe(address, "fach.dvc.example", false), Err(Miss::Silent));
     server.join().unwrap();
 }

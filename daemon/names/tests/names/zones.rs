@@ -49,6 +49,7 @@ impl Zones {
             zone("dvc.example", &[("nord.ns.dvc.example", "192.0.2.53"), ("ns.sued.example", "198.51.100.53")]),
             zone("amt.example", &[]),
         ];
+
         let target = |addresses, ttl, exclusive| Target { addresses, ttl, exclusive };
         let many = |count: u16| (1..=count).map(|last| IpAddr::from([0x2001, 0xdb8, 0, 0, 0, 0, 0, last])).collect();
         let targets = [
@@ -60,6 +61,7 @@ impl Zones {
             ("nord.ns.dvc.example", target(addresses(&["192.0.2.66"]), 2, false)),
             ("fach.amt.example", target(addresses(&["192.0.2.10"]), 2, true)),
         ];
+
         Self {
             zones,
             targets: targets.into_iter().map(|(name, target)| (host(name), target)).collect(),

@@ -282,6 +282,7 @@ impl Openssl {
             command.current_dir(folder.path()).args(line.split(' ')).env("OPENSSL_CONF", "/dev/null");
             command
         };
+
         std::fs::write(folder.path().join("ext"), "subjectAltName=DNS:siem.example\n").unwrap();
         for line in [
             "req -x509 -newkey rsa:3072 -nodes -subj /CN=PKI -days 9 -keyout ca.key -out ca.pem",
@@ -293,6 +294,7 @@ impl Openssl {
             let output = openssl(line).output().expect("this test needs openssl: apt install openssl");
             assert!(output.status.success(), "{line}: {}", String::from_utf8_lossy(&output.stderr));
         }
+
         let port = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
         let line = format!(
             "s_server -accept 127.0.0.1:{port} {tls} -cert siem.pem -key siem.key -CAfile ca.pem -Verify 1 -verify_return_error -quiet"

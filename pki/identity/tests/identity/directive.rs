@@ -219,9 +219,11 @@ fn survivor_must_have_the_longest_log() {
         verify(&signed(&directive(Order::Recover(recovery)), &[1, 2, 3])).map(drop)
     };
     assert_eq!(of(&|_| ()), Ok(()));
+
     // A recovery needs the same number of coordinators.
     let few = verify(&signed(&directive(recovery_order()), &[1, 2]));
     assert_eq!(few, Err(DirectiveError::TooFew { have: 2, need: 3 }));
+
     let shorter = DirectiveError::ShorterSurvivor {
         survivor: NodeId::mint(0, 5),
         at: LogPlace { term: 3, index: 118 },
@@ -229,16 +231,19 @@ fn survivor_must_have_the_longest_log() {
         to: LogPlace { term: 3, index: 120 },
     };
     assert_eq!(of(&|recovery| recovery.survivor = NodeId::mint(0, 5)), Err(shorter));
+
     // A log that ends in an earlier term counts as shorter, whatever its index.
     let longer_in_an_earlier_term =
         |recovery: &mut Recovery| (recovery.ends[1].end.term, recovery.ends[1].end.index) = (2, 900);
     assert_eq!(of(&longer_in_an_earlier_term), Ok(()));
+
     // If two logs reach equally far, either node may survive.
     let equal = |recovery: &mut Recovery| {
         recovery.ends[1].end.index = 120;
         recovery.survivor = NodeId::mint(0, 5);
     };
     assert_eq!(of(&equal), Ok(()));
+
     type Change = fn(&mut Recovery);
     let broken: [(Change, &str); 7] = [
         (|recovery| recovery.ends.clear(), "survivor"),
@@ -260,6 +265,7 @@ fn log_end_signature_covers_every_field() {
     let Order::Recover(recovery) = recovery_order() else { panic!("not a recovery") };
     let end = &recovery.ends[0].end;
     let message = log_end_message(end);
+
     let changes: [fn(&mut LogEnd); 10] = [
         |end| end.federation = FederationId(sha256(b"another")),
         |end| end.generation += 1,
@@ -272,6 +278,7 @@ fn log_end_signature_covers_every_field() {
         |end| end.state = sha256(b"another"),
         |end| end.at += 1,
     ];
+
     for (number, change) in changes.iter().enumerate() {
         let mut other = end.clone();
         change(&mut other);
@@ -323,6 +330,7 @@ fn high_s_signature_is_refused() {
 fn payload_is_parsed_strictly() {
     let good = String::from_utf8(directive(site_order()).to_payload()).unwrap();
     assert!(Directive::from_payload(good.as_bytes()).is_ok());
+
     let refused = |text: String, why: &str| match Directive::from_payload(text.as_bytes()) {
         Err(DirectiveError::Form { reason }) => assert!(reason.contains(why), "{reason}"),
         other => panic!("{text}: {other:?}"),
@@ -332,8 +340,10 @@ fn payload_is_parsed_strictly() {
     refused(good.replace(r#"{"site":"nord""#, r#"{"site":"nord","more":1"#), "unknown field");
     refused(good.replace("excludeSite", "forgiveSite"), "unknown variant");
     refused(format!("{good} 1"), "trailing");
+
     let other = good.replacen(r#""v":1"#, r#""v":2"#, 1);
     assert_eq!(Directive::from_payload(other.as_bytes()), Err(DirectiveError::Version { found: 2 }));
+
     let rule = |change: fn(&mut Directive), wanted: &str| {
         let mut other = directive(organisation_order());
         change(&mut other);
@@ -344,6 +354,7 @@ fn payload_is_parsed_strictly() {
     };
     rule(|d| d.number = 0, "number");
     rule(|d| d.predecessor = sha256(b"another"), "predecessor");
+
     for reason in ["", "  ", "two\nlines"] {
         let Order::ExcludeOrganisation { organisation, below, sites, keys, .. } = organisation_order() else {
             panic!()
@@ -352,6 +363,7 @@ fn payload_is_parsed_strictly() {
         let read = Directive::from_payload(&directive(order).to_payload());
         assert!(matches!(read, Err(DirectiveError::Rule { field: "reason", .. })), "{reason:?}");
     }
+
     rule(
         |d| {
             if let Order::ExcludeOrganisation { sites, .. } = &mut d.order {

@@ -96,6 +96,7 @@ fn high_s_signature_is_refused() {
     let high = p256::ecdsa::Signature::from_scalars(parsed.r().to_bytes(), (-*parsed.s()).to_bytes()).unwrap();
     let high = high.to_bytes().to_vec();
     assert_ne!(&high, signature);
+
     // Control: ECDSA itself accepts the signature.
     let (secret, public) = key();
     let message = pae(STATEMENT_TYPE, &envelope.payload);
@@ -107,6 +108,7 @@ fn high_s_signature_is_refused() {
         )
         .is_ok()
     );
+
     assert!(!is_fixed_form(Algorithm::P256, &high));
     assert!(!PureVerifier.verify(&public, &message, &high));
     assert_eq!(normalise(Algorithm::P256, &high).as_ref(), Some(signature));
@@ -124,11 +126,13 @@ fn batch_signature_covers_exactly_its_envelopes() {
         key: key_id(&public),
         authentication: Authentication::Batch { signature: signature.clone(), proof: proofs[n].clone() },
     };
+
     for (n, payload) in payloads.iter().enumerate() {
         assert!(verifies(&envelope(payload, n)));
         assert!(!verifies(&envelope(payload, (n + 1) % 5)));
     }
     assert!(!verifies(&envelope(&statement(9).to_payload(), 0)));
+
     // The signature of a batch's root is not valid for a statement.
     let confused = Envelope {
         payload: root.0.to_vec(),

@@ -138,6 +138,7 @@ mod tests {
             assert_eq!(good.parse::<Publication>().unwrap().to_string(), good);
             assert_eq!(format!("{good}/").parse::<Publication>().unwrap().to_string(), good);
         }
+
         let long = format!("http://{}.example", "a".repeat(MAX_BASE));
         for bad in [
             "",

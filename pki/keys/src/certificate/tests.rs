@@ -107,6 +107,7 @@ fn reads_der_pem_and_pkcs7_files() {
     let directory = tempfile::tempdir().unwrap();
     let pem = write(directory.path(), "chain.pem", &all.iter().map(Certificate::pem).collect::<String>());
     let p7b = directory.path().join("chain.p7b");
+
     let convert = |form: &str| {
         let (from, to) = (pem.display().to_string(), p7b.display().to_string());
         openssl_ok(&["crl2pkcs7", "-nocrl", "-certfile", &from, "-outform", form, "-out", &to]);
@@ -114,10 +115,12 @@ fn reads_der_pem_and_pkcs7_files() {
     };
     let text = String::from_utf8(convert("PEM")).unwrap();
     let renamed = text.replace("PKCS7", "CERTIFICATE");
+
     for file in [convert("DER"), text.into(), renamed.into(), std::fs::read(&pem).unwrap()] {
         assert_eq!(Certificate::all_from_file(&file).unwrap(), all);
     }
     assert_eq!(Certificate::all_from_file(site.root.der()).unwrap(), std::slice::from_ref(&site.root));
+
     for wrong in [&convert("DER")[..200], &site.root.der()[..200], b"\xff\xd8", b""] {
         assert!(Certificate::all_from_file(wrong).is_err(), "{wrong:?}");
     }
@@ -131,6 +134,7 @@ fn altered_certificate_fails_verification() {
     let start = good.windows(8).position(|w| w == &parsed.tbs_certificate.as_ref()[..8]).unwrap();
     let signed = start..start + parsed.tbs_certificate.as_ref().len();
     assert!(is_signed_by(site.ca.certificate(), &site.root), "positive control");
+
     for at in 0..good.len() {
         let mut bytes = good.to_vec();
         bytes[at] ^= 1 << (at % 8);
@@ -142,6 +146,7 @@ fn altered_certificate_fails_verification() {
         }
         assert!(Certificate::from_der(&good[..at]).is_err());
     }
+
     assert!(Certificate::from_der([good, &[0]].concat()).is_err());
     assert!(matches!(Certificate::from_der(vec![0x30; 1 << 20]), Err(CertificateError::Size { .. })));
 }

@@ -235,6 +235,7 @@ mod tests {
                 }
             },
         };
+
         source.parse::<PassphraseSource>().unwrap().obtain_from("the test's key", asking, &around)
     }
 
@@ -263,6 +264,7 @@ mod tests {
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o640)).unwrap();
         let file = format!("file:{}", path.display());
         let missing = format!("file:{}", dir.path().join("missing").display());
+
         for (source, typed, asking, wanted) in [
             (file.as_str(), &[][..], Asking::Existing, "chmod 600"),
             (missing.as_str(), &[], Asking::Existing, "missing"),

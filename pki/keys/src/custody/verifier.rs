@@ -64,6 +64,7 @@ mod tests {
                 assert!(both(key.public_key(), &message, &good), "positive control");
                 assert!(!both(stranger.public_key(), &message, &good));
                 assert!(!both(key.public_key(), &message, &other_s(algorithm, &good)), "a high s must not count");
+
                 let mut flipped = good.clone();
                 let at = rng.random_range(0..flipped.len());
                 flipped[at] ^= 1 << rng.random_range(0..8);

@@ -67,6 +67,7 @@ fn secret_does_not_open_in_another_context() {
     let scene = Scene::new();
     let nord = SealingKey::generate().unwrap();
     let sealed = seal_secret(&scene.context(1), &values(&[("k", b"v")]), &to(&[("nord", &nord)])).unwrap();
+
     let others = [
         Scene { federation: FederationId(Hash([8; 32])), ..Scene::new() },
         Scene { organisation: "kommun".parse().unwrap(), ..Scene::new() },
@@ -77,12 +78,15 @@ fn secret_does_not_open_in_another_context() {
         let opened = open_secret(&nord, &site("nord"), &other.context(1), &sealed);
         assert!(matches!(opened, Err(OpenSecretError::Key(OpenError::Refused { .. }))), "{opened:?}");
     }
+
     let (about, finding) = (site("wohngeld"), "db".parse().unwrap());
     let what = What::Finding { site: &about, name: &finding, summary: "db" };
     let opened = open_secret(&nord, &site("nord"), &SealingContext { what, ..scene.context(1) }, &sealed);
     assert!(matches!(opened, Err(OpenSecretError::Key(OpenError::Refused { .. }))), "{opened:?}");
+
     let later = open_secret(&nord, &site("nord"), &scene.context(2), &sealed);
     assert!(matches!(later, Err(OpenSecretError::Key(OpenError::Refused { .. }))), "{later:?}");
+
     // Together, workload and name have the same letters as before, but they are divided differently.
     let split = Scene { workload: "wohngeldd".parse().unwrap(), name: "b".parse().unwrap(), ..Scene::new() };
     assert!(open_secret(&nord, &site("nord"), &split.context(1), &sealed).is_err());

@@ -99,6 +99,7 @@ fn secrets_are_private_and_nowhere_in_clear() {
     init(&directory.path, Anchor::OwnRoot).unwrap();
     let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o7777;
     assert_eq!(mode(&directory.path), 0o700);
+
     let mut secrets = Vec::new();
     for (name, label) in [(ROOT_KEY, KeyLabel::SiteRoot), (CA_KEY, KeyLabel::IssuingCa), (NODE_KEY, KeyLabel::Node)] {
         assert_eq!(mode(&directory.path.join(name)), 0o600, "{name}");
@@ -106,9 +107,11 @@ fn secrets_are_private_and_nowhere_in_clear() {
         file.expect_label(label).unwrap();
         secrets.push(file.unlock(&passphrase()).unwrap().scalar().unwrap());
     }
+
     let keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     let mut shown = format!("{keys:?}").into_bytes();
     snapshot(&directory.path).into_iter().for_each(|(_, bytes)| shown.extend(bytes));
+
     for secret in &secrets {
         let hex: String = secret.iter().map(|b| format!("{b:02x}")).collect();
         let text = |needle: &[u8]| shown.windows(needle.len()).any(|w| w == needle);

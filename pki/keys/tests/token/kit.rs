@@ -36,6 +36,7 @@ pub fn run(test: &str, mechanisms: &str, body: fn(&Soft)) {
     if let Some(directory) = std::env::var_os(DIRECTORY) {
         return body(&Soft { directory: directory.into() });
     }
+
     let directory = tempfile::tempdir().unwrap();
     let soft = Soft { directory: directory.path().to_owned() };
     std::fs::create_dir(soft.tokens()).unwrap();
@@ -47,12 +48,14 @@ pub fn run(test: &str, mechanisms: &str, body: fn(&Soft)) {
     std::fs::write(soft.pin_file(), PIN).unwrap();
     private(&soft.pin_file());
     soft.make_token(LABEL);
+
     // The test harness expects the path without the crate's name.
     let (_, name) = test.split_once("::").unwrap();
     let mut child = Command::new(std::env::current_exe().unwrap());
     child.args([name, "--exact", "--nocapture", "--test-threads=1"]);
     child.env(DIRECTORY, &soft.directory).env("SOFTHSM2_CONF", soft.configuration());
     let output = child.output().unwrap();
+
     let text = String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success() && text.contains("1 passed"), "{name} in its own process:\n{text}");
 }

@@ -160,6 +160,7 @@ fn import(key: &SoftwareKey, label: KeyLabel) {
     let slot = module.get_slots_with_initialized_token().unwrap()[0];
     let session = module.open_rw_session(slot).unwrap();
     session.login(cryptoki::session::UserType::User, Some(&crate::kit::PIN.into())).unwrap();
+
     let curve: &[u8] = match label.algorithm() {
         verbund_model::Algorithm::P256 => &[0x06, 0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07],
         verbund_model::Algorithm::P384 => &[0x06, 0x05, 0x2b, 0x81, 0x04, 0x00, 0x22],
@@ -188,6 +189,7 @@ fn import(key: &SoftwareKey, label: KeyLabel) {
         Attribute::Sign(label != KeyLabel::Sealing),
         Attribute::Derive(label == KeyLabel::Sealing),
     ]);
+
     session.create_object(&public).unwrap();
     session.create_object(&private).unwrap();
     drop(session);

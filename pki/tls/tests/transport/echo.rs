@@ -90,6 +90,7 @@ impl Service<http::Request<tonic::body::Body>> for Echo {
             if !caller.as_ref().is_some_and(|caller| caller.may_call(service(&path))) {
                 return Ok(Status::permission_denied("not for this name").into_http());
             }
+
             let mut grpc = tonic::server::Grpc::new(Raw);
             Ok(match path.as_str() {
                 "/t.Echo/Hang" => grpc.unary(tower::service_fn(hang), request).await,

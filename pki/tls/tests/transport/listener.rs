@@ -26,11 +26,13 @@ pub fn client(
     if let Some(groups) = groups {
         provider.kx_groups = groups.to_vec();
     }
+
     let builder = ClientConfig::builder_with_provider(Arc::new(provider))
         .with_safe_default_protocol_versions()
         .unwrap()
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(Credulous));
+
     let mut config = match issued {
         Some(issued) => {
             builder.with_client_auth_cert(issued.chain.clone(), PrivateKeyDer::from(issued.private())).unwrap()
@@ -48,9 +50,11 @@ async fn no_session_is_resumed() {
     let one = start(&a, 1, bundle(1, &[&a]), Options::default()).await;
     let groups: [&'static dyn SupportedKxGroup; 1] = [aws_lc_rs::kx_group::SECP256R1MLKEM768];
     let config = Arc::new(client(Some(&issued), &["verbund-peer/1"], Some(&groups)));
+
     for _ in 0..3 {
         assert_eq!(handshake(&config, one.address.unwrap()).await.unwrap().unwrap(), HandshakeKind::Full);
     }
+
     // Control: the same client does resume a session with a server that allows it.
     let server = a.issue(&Leaf::named(&name(&a, 3)));
     let provider = CryptoProvider { kx_groups: groups.to_vec(), ..aws_lc_rs::default_provider() };
@@ -60,6 +64,7 @@ async fn no_session_is_resumed() {
         .with_no_client_auth()
         .with_single_cert(server.chain.clone(), PrivateKeyDer::from(server.private()))
         .unwrap();
+
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let serving = tokio::spawn(async move {
@@ -70,6 +75,7 @@ async fn no_session_is_resumed() {
             tls.flush().await.unwrap();
         }
     });
+
     let config = Arc::new(client(None, &[], Some(&groups)));
     assert_eq!(handshake(&config, address).await.unwrap().unwrap(), HandshakeKind::Full);
     assert_eq!(handshake(&config, address).await.unwrap().unwrap(), HandshakeKind::Resumed);
@@ -96,6 +102,7 @@ async fn the_protocol_decides_whether_a_certificate_is_needed() {
     let a = Site::new("a");
     let issued = a.issue(&Leaf::named(&name(&a, 2)));
     let one = start(&a, 1, bundle(1, &[&a]), Options::default()).await;
+
     let table: [(&[&str], bool, bool); 11] = [
         (&["verbund-peer/1"], true, true),
         (&["verbund-peer/1"], false, false),
@@ -109,6 +116,7 @@ async fn the_protocol_decides_whether_a_certificate_is_needed() {
         (&["verbund-peer/2"], true, false),
         (&[], true, false),
     ];
+
     for (alpns, certificate, allowed) in table {
         let config = Arc::new(client(certificate.then_some(&issued), alpns, None));
         let before = one.counters();
@@ -119,6 +127,7 @@ async fn the_protocol_decides_whether_a_certificate_is_needed() {
             now.established + now.failed > before.established + before.failed
         })
         .await;
+
         let established = one.counters().established > before.established;
         assert_eq!(established, allowed, "{alpns:?}, with a certificate: {certificate}");
         trying.abort();
@@ -134,6 +143,7 @@ async fn slow_handshakes_are_limited_and_time_out() {
     let two = start(&b, 2, both, Options::default()).await;
     connect(&[&one, &two]);
     who(&two.channel(one.number)).await.unwrap();
+
     // Of 40 clients, half send nothing, and half send an incomplete TLS record.
     let mut loris = Vec::new();
     for number in 0..40 {
@@ -143,9 +153,11 @@ async fn slow_handshakes_are_limited_and_time_out() {
         }
         loris.push(stream);
     }
+
     until("all connections are accepted or refused", async || one.counters().accepted == 41).await;
     assert!(one.counters().handshaking <= 4);
     assert_eq!(one.counters().limited, 36);
+
     until("the slow handshakes are closed", async || one.counters().handshaking == 0).await;
     assert_eq!(one.counters().failed, 4);
     who(&two.channel(one.number)).await.unwrap();
@@ -162,6 +174,7 @@ async fn admin_client_certificate_is_optional_but_must_be_valid() {
     let address = [acceptor.local_addr().into()];
     let pinned = Pinned { pin: Pin::of_certificate(&a.root).unwrap(), domain: Some(a.domain.clone()) };
     let dialer = Dialer::default();
+
     for alpn in [Alpn::H2, Alpn::Http1] {
         let mut near = dialer.dial_pinned(&address, &pinned, alpn, None).await.unwrap();
         let mut guest = acceptor.next().await.unwrap();
@@ -172,9 +185,11 @@ async fn admin_client_certificate_is_optional_but_must_be_valid() {
         guest.stream.read_exact(&mut heard).await.unwrap();
         assert_eq!(&heard, b"hello");
     }
+
     let user = a.issue(&Leaf::named("spiffe://a.fed/user/erika")).identity();
     let _near = dialer.dial_pinned(&address, &pinned, Alpn::H2, Some(&user)).await.unwrap();
     assert_eq!(acceptor.next().await.unwrap().peer.unwrap().id.to_string(), "spiffe://a.fed/user/erika");
+
     // An invalid certificate is rejected, not ignored.
     let stranger = b.issue(&Leaf::named("spiffe://b.fed/user/erika")).identity();
     let mut near = dialer.dial_pinned(&address, &pinned, Alpn::H2, Some(&stranger)).await.unwrap();
@@ -238,16 +253,20 @@ async fn rejected_client_receives_the_alert() {
     let address = [acceptor.local_addr().into()];
     let pinned = Pinned { pin: Pin::of_certificate(&a.root).unwrap(), domain: Some(a.domain.clone()) };
     let stranger = b.issue(&Leaf::named("spiffe://b.fed/user/erika")).identity();
+
     let mut near = Dialer::default().dial_pinned(&address, &pinned, Alpn::H2, Some(&stranger)).await.unwrap();
     until("the client is refused", async || acceptor.counters().failed == 1).await;
+
     // If the server had closed the socket, the first write would be answered with a reset, and the second write would
     // fail.
     for _ in 0..2 {
         near.write_all(b"hello").await.unwrap();
         near.flush().await.unwrap();
     }
+
     let error = near.read_u8().await.unwrap_err();
     assert!(error.to_string().contains("UnknownCA"), "{error}");
+
     drop(near);
     until("the client's slot is free", async || acceptor.counters().open == 0).await;
 }

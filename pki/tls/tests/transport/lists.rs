@@ -38,20 +38,25 @@ fn replayed_list_does_not_undo_a_revocation() {
     let empty = a.crl(&[], (-1, 3));
     let revoking = a.crl(&[issued.serial], (-1, 3));
     let check = || trust.check(&issued.chain, Role::Client);
+
     assert!(matches!(trust.take_list(&a.domain, &empty, &a.issuing), Ok(ListUpdate::New(_))));
     assert!(check().is_ok());
+
     assert!(matches!(trust.take_list(&a.domain, &revoking, &a.issuing), Ok(ListUpdate::New(_))));
     assert_eq!(trust.take_list(&a.domain, &revoking, &a.issuing), Ok(ListUpdate::Known));
     assert!(matches!(check(), Err(TrustError::Revoked { .. })));
+
     let replayed = trust.take_list(&a.domain, &empty, &a.issuing).unwrap_err().to_string();
     assert!(replayed.contains("only a later list is accepted"), "{replayed}");
     assert!(matches!(check(), Err(TrustError::Revoked { .. })), "the replay changed nothing");
+
     // A new bundle does not undo the revocation, and neither does restoring the lists in another order.
     trust.set_bundle(bundle(2, &[&a])).unwrap();
     assert!(matches!(check(), Err(TrustError::Revoked { .. })));
     let again = Trust::new(bundle(1, &[&a]));
     again.restore_lists([&revoking, &empty].map(|list| (a.domain.clone(), list.clone(), a.issuing.to_vec())));
     assert!(matches!(again.check(&issued.chain, Role::Client), Err(TrustError::Revoked { .. })));
+
     // Positive control: without the revoking list, the certificate is accepted.
     let without = Trust::new(bundle(1, &[&a]));
     without.restore_lists([(a.domain.clone(), empty, a.issuing.to_vec())]);
@@ -68,6 +73,7 @@ fn newer_incomplete_list_does_not_undo_a_revocation() {
         [&x, &y].map(|one| matches!(trust.check(&one.chain, Role::Client), Err(TrustError::Revoked { .. })))
     };
     let (earlier, later) = (Trust::new(bundle(1, &[&a])), Trust::new(bundle(1, &[&a])));
+
     // Use both orders, and restart in between.
     for (trust, lists) in [(&earlier, [&with_x, &with_y]), (&later, [&with_y, &with_x])] {
         for list in lists {
@@ -78,10 +84,12 @@ fn newer_incomplete_list_does_not_undo_a_revocation() {
         let again = Trust::new(bundle(1, &[&a]));
         again.restore_lists(trust.lists().into_iter().map(|held| (held.domain, held.der, held.issuer)));
         assert_eq!(revoked(&again), [true, true]);
+
         // A complete list replaces both.
         trust.take_list(&a.domain, &complete, &a.issuing).unwrap();
         assert_eq!((trust.lists().len(), revoked(trust)), (1, [true, true]));
     }
+
     // Positive control: the list of the disconnected node revokes only y.
     let only = Trust::new(bundle(1, &[&a]));
     only.take_list(&a.domain, &with_y, &a.issuing).unwrap();

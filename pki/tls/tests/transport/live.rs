@@ -152,9 +152,11 @@ async fn unrelated_bundle_change_keeps_connections_open() {
     connect(&[&one, &two]);
     let mut stream = ticks(&two.channel(one.number)).await;
     stream.message().await.unwrap();
+
     for (sequence, sites) in [(2, vec![&a, &b, &c]), (3, vec![&a, &b])] {
         assert_eq!(one.trust.set_bundle(bundle(sequence, &sites)).unwrap().closed, []);
     }
+
     // B's entry changes, but the certificate of B's node stays valid.
     let mut more = bundle(4, &[&a, &b]);
     more.domains.get_mut(&b.domain).unwrap().anchors.push(b.issuing.to_vec());
@@ -163,6 +165,7 @@ async fn unrelated_bundle_change_keeps_connections_open() {
     for _ in 0..20 {
         assert!(stream.message().await.unwrap().is_some());
     }
+
     // The domain gets an anchor that did not issue the certificate.
     let mut other = bundle(5, &[&a, &b]);
     other.domains.insert(b.domain.clone(), c.entry());
@@ -179,13 +182,16 @@ async fn revoked_certificate_closes_its_connections() {
     connect(&[&one, &two]);
     let mut stream = ticks(&two.channel(one.number)).await;
     stream.message().await.unwrap();
+
     let with = |sequence, crl| {
         let mut bundle = bundle(sequence, &[&a, &b]);
         bundle.domains.get_mut(&b.domain).unwrap().crls = vec![crl];
         one.trust.set_bundle(bundle).unwrap()
     };
+
     assert_eq!(with(2, b.crl(&[], (-1, 1))).closed, []);
     assert!(stream.message().await.unwrap().is_some());
+
     let closed = with(3, b.crl(&[issued.serial], (-1, 1))).closed;
     assert!(matches!(closed[0].why, TrustError::Revoked { .. }));
     ended(&mut stream).await;
@@ -201,10 +207,12 @@ async fn renewed_certificate_keeps_connections_open() {
     let mut stream = ticks(&two.channel(one.number)).await;
     stream.message().await.unwrap();
     let old = two.identity.certificate().fingerprint;
+
     let renewed = b.issue(&Leaf::named(&name(&b, 2)));
     two.identity.replace_pkcs8(renewed.chain.clone(), renewed.anchor.clone(), renewed.private()).unwrap();
     let new = two.identity.certificate().fingerprint;
     assert_ne!(old, new);
+
     // New connections use the new certificate, as a client and as a server.
     assert_eq!(who(&two.channel(one.number)).await.unwrap(), format!("{} {new}", two.id));
     assert_eq!(one.connections.connect(two.number).await.unwrap().peer().unwrap().fingerprint, new);
@@ -212,6 +220,7 @@ async fn renewed_certificate_keeps_connections_open() {
         assert!(stream.message().await.unwrap().is_some());
     }
     assert!(one.trust.connections().iter().any(|peer| peer.fingerprint == old), "the old connection must stay open");
+
     // A certificate with another name, or a key that does not match, is refused.
     let other = b.issue(&Leaf::named(&name(&b, 3)));
     assert!(two.identity.replace_pkcs8(other.chain.clone(), other.anchor.clone(), other.private()).is_err());
@@ -251,7 +260,9 @@ async fn closing_trust_ends_every_connection_at_once() {
     // The HTTP/2 server sends its SETTINGS first.
     stranger.read_u8().await.unwrap();
     let before = std::time::Instant::now();
+
     one.trust.close();
+
     ended(&mut heard).await;
     ended(&mut said).await;
     let rest = tokio::time::timeout(Duration::from_secs(20), stranger.read_to_end(&mut Vec::new())).await;

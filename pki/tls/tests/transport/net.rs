@@ -100,15 +100,18 @@ async fn tunnel(mut near: TcpStream, authorisation: Option<&str>, noted: Arc<Mut
     let head = String::from_utf8(head).unwrap();
     let line = head.lines().next().unwrap().to_owned();
     noted.lock().unwrap().push(line.clone());
+
     if authorisation.is_some_and(|wanted| !head.contains(&format!("Proxy-Authorization: Basic {wanted}\r\n"))) {
         near.write_all(b"HTTP/1.1 407 Proxy Authentication Required\r\n\r\n").await.unwrap();
         return;
     }
+
     let target = line.strip_prefix("CONNECT ").unwrap().strip_suffix(" HTTP/1.1").unwrap();
     let Ok(mut far) = TcpStream::connect(target).await else {
         near.write_all(b"HTTP/1.1 502 Bad Gateway\r\n\r\n").await.unwrap();
         return;
     };
+
     near.write_all(b"HTTP/1.1 200 Connection established\r\nX: y\r\n\r\n").await.unwrap();
     let _ = copy_bidirectional(&mut near, &mut far).await;
 }

@@ -75,9 +75,11 @@ pub async fn start_as(issued: &Issued, bundle: Bundle, options: Options) -> Node
     let trust = Trust::new(bundle);
     let credentials = TlsCredentials { trust: trust.clone(), identity: identity.clone() };
     let (connections, inbound) = PeerConnections::new(credentials, options.settings);
+
     let mut tasks = Vec::new();
     tasks.push(tokio::spawn(Server::builder().serve_with_incoming(Echo, inbound.peers)).abort_handle());
     tasks.push(tokio::spawn(Server::builder().serve_with_incoming(Echo, inbound.joins)).abort_handle());
+
     let (mut address, mut counters) = (None, None);
     if options.listening {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -89,6 +91,7 @@ pub async fn start_as(issued: &Issued, bundle: Bundle, options: Options) -> Node
         let serving = connections.clone();
         tasks.push(tokio::spawn(async move { serving.serve(acceptor).await }).abort_handle());
     }
+
     Node { number, id, trust, identity, connections, address, counters, tasks }
 }
 

@@ -52,6 +52,7 @@ async fn proxy_failures_are_reported() {
     let credentials = verbund_tls::TlsCredentials { trust: inside.trust.clone(), identity: inside.identity.clone() };
     let addresses = outside.route().addresses;
     let expected = Expected::Id(outside.id.clone());
+
     let wrong = password("verbund:wrong");
     for file in [None, Some(&wrong)] {
         let error = through(&proxy, file).dial(&credentials, &addresses, &expected, Alpn::Peer).await.unwrap_err();
@@ -59,21 +60,25 @@ async fn proxy_failures_are_reported() {
         assert!(matches!(refused, AttemptError::Proxy(ProxyError::Unauthorised { .. })), "{error}");
         assert!(!error.to_string().contains("wrong"), "errors must not contain the password");
     }
+
     // The proxy cannot reach the target.
     let right = password("verbund:secret");
     let dead: Address = "127.0.0.1:1".parse().unwrap();
     let error = through(&proxy, Some(&right)).dial(&credentials, &[dead], &expected, Alpn::Peer).await.unwrap_err();
     assert!(error.to_string().contains("502"), "{error}");
+
     // The proxy accepts the connection and does not answer.
     let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let mute = Proxy { address: silent.local_addr().unwrap().into(), auth: None, except: Vec::new() };
     let dialer = Dialer { proxy: Some(mute), timeout: std::time::Duration::from_millis(500), ..Dialer::default() };
     let error = dialer.dial(&credentials, &addresses, &expected, Alpn::Peer).await.unwrap_err();
     assert!(matches!(error.attempts[0].1, AttemptError::Proxy(ProxyError::Silent { .. })), "{error}");
+
     // The address of the proxy belongs to a TLS listener.
     let no_proxy = Proxy { address: outside.address.unwrap().into(), auth: None, except: Vec::new() };
     let dialer = Dialer { proxy: Some(no_proxy), ..Dialer::default() };
     assert!(dialer.dial(&credentials, &addresses, &expected, Alpn::Peer).await.is_err());
+
     // Excepted hosts are reached directly.
     let mut direct = through(&proxy, None);
     direct.proxy.as_mut().unwrap().except = vec!["127.0.0.1".to_owned()];
@@ -86,6 +91,7 @@ async fn addresses_are_tried_until_one_answers() {
     let both = bundle(1, &[&a, &b]);
     let one = start(&a, 1, both.clone(), Options::without_listener()).await;
     let two = start(&b, 2, both, Options::default()).await;
+
     // The first address has no listener, the second one accepts connections but does not answer, and the last one is a
     // host name.
     let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -97,11 +103,14 @@ async fn addresses_are_tried_until_one_answers() {
     ];
     let credentials = verbund_tls::TlsCredentials { trust: one.trust.clone(), identity: one.identity.clone() };
     let expected = Expected::Domain(b.domain.clone());
+
     let line = Dialer::default().dial(&credentials, &addresses, &expected, Alpn::Peer).await.unwrap();
     assert_eq!(line.peer().unwrap().id, two.id);
+
     let quick = Dialer { timeout: std::time::Duration::from_millis(200), ..Dialer::default() };
     let error = quick.dial(&credentials, &addresses[..2], &expected, Alpn::Peer).await.unwrap_err();
     assert_eq!(error.attempts.len(), 2, "{error}");
+
     let error = quick.dial(&credentials, &[], &expected, Alpn::Peer).await.unwrap_err();
     assert!(error.to_string().contains("no address is known"), "{error}");
 }

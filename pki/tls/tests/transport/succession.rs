@@ -35,16 +35,20 @@ fn replaced_root_cannot_certify_new_cas() {
     let (new, _) = old.with_next_root();
     let leaf = Leaf::named(&name(&old, 1));
     let (thief, without_ca) = (old.with_another_ca().issue(&leaf), old.issue_by_root(&leaf));
+
     for forged in [&thief, &without_ca] {
         let refused = check(both(&old, &new), forged);
         assert!(matches!(refused, Err(TrustError::NotVouchedFor { .. })), "{refused:?}");
+
         // Control: if the root were not being replaced, the certificate would be accepted.
         let mut staying = both(&old, &new);
         staying.domains.get_mut(&old.domain).unwrap().leaving.clear();
         assert_eq!(check(staying, forged), Ok(()));
     }
+
     assert_eq!(check(both(&old, &new), &old.issue(&leaf)), Ok(()));
     assert_eq!(check(both(&old, &new), &new.issue(&leaf)), Ok(()));
+
     // In the PKI of an authority, the anchor that is replaced is the issuing CA itself.
     let mut below = both(&old, &new);
     let domain = below.domains.get_mut(&old.domain).unwrap();

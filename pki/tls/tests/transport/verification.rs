@@ -176,6 +176,7 @@ fn revocation_lists_of_the_bundle_are_enforced() {
     let issued = a.issue(&Leaf::named(&name(&a, 1)));
     let of_b = b.issue(&Leaf::named(&name(&b, 2)));
     let trust = Trust::new(bundle(1, &[&a, &b]));
+
     let mut sequence = 1;
     let mut with = |crls: Vec<Vec<u8>>| {
         sequence += 1;
@@ -185,14 +186,18 @@ fn revocation_lists_of_the_bundle_are_enforced() {
         assert_eq!(check(&trust, &of_b), Ok(()), "one site's list must not affect another site");
         (check(&trust, &issued), applied.faults.len())
     };
+
     let (empty, other) = (a.crl(&[], (-2, 1)), a.crl(&[issued.serial + 1000], (-2, 1)));
     assert_eq!(with(vec![empty.clone()]), (Ok(()), 0));
     assert_eq!(with(vec![other]), (Ok(()), 0));
+
     let revoking = a.crl(&[issued.serial], (-1, 1));
     assert!(matches!(with(vec![revoking.clone()]), (Err(TrustError::Revoked { .. }), 0)));
     assert!(matches!(with(vec![empty, revoking]), (Err(TrustError::Revoked { .. }), 0)), "the newest list must count");
+
     let old = a.crl(&[], (-3, -1));
     assert!(matches!(with(vec![old]), (Err(TrustError::RevocationListExpired { .. }), 0)));
+
     // An unreadable list blocks A until it is repaired.
     assert!(matches!(with(vec![b"not a list".to_vec()]), (Err(TrustError::Domain(_)), 1)));
 }

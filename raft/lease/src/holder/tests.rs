@@ -82,11 +82,14 @@ fn rejects_answers_to_other_renewals() {
         Renewal { generation: Generation(2), ..renewal.clone() },
         Renewal { length: 200, ..renewal.clone() },
     ];
+
     for other in foreign {
         assert_eq!(holder.answered(&answer(&other, 1, OLD), 1_006), Err(AnswerError::Foreign));
     }
+
     let other = Renewal { nonce: Nonce(9), ..renewal.clone() };
     assert_eq!(holder.answered(&answer(&other, 1, OLD), 1_006), Err(AnswerError::NotWaitedFor));
+
     // Late answers do not grant a lease that is already over, and do not start the wait for earlier incarnations.
     for voter in [1, 2] {
         assert_eq!(holder.answered(&answer(&renewal, voter, OLD), 1_105), Ok(None));
@@ -124,13 +127,16 @@ fn new_lease_generation_is_refused_from_an_older_state() {
     for voter in [1, 2] {
         holder.answered(&answer(&renewal, voter, OLD), 1_006).unwrap();
     }
+
     let early = Desired { index: 19, ..desired(20, 2) };
     let refused = AdoptError::BeforeOpening { index: 19, opened: 20 };
     assert_eq!(holder.adopt(&early, Read::Followed), Err(refused));
+
     holder.adopt(&desired(20, 2), Read::Followed).unwrap();
     // The lease keeps its end, and answers for the previous generation no longer count.
     assert_eq!(holder.may_activate(20, 1_007), Ok(1_105));
     assert_eq!(holder.answered(&answer(&renewal, 3, OLD), 1_007), Err(AnswerError::NotWaitedFor));
+
     let renewal = holder.renew(1_008).unwrap();
     assert_eq!(renewal.generation, Generation(2));
     for voter in [1, 2] {

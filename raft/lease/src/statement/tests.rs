@@ -31,6 +31,7 @@ fn message_encoding_is_stable() {
 fn every_field_changes_the_message() {
     let finding = VoterFinding::LeaseEnded { cluster: "nord-1".parse().unwrap(), generation: 6 };
     let base = statement(finding);
+
     let mut others = vec![base.clone()];
     others.push(Statement { federation: FederationId(Hash([8; 32])), ..base.clone() });
     others.push(Statement { federation_generation: 2, ..base.clone() });
@@ -46,6 +47,7 @@ fn every_field_changes_the_message() {
     ] {
         others.push(Statement { finding, ..base.clone() });
     }
+
     let messages: std::collections::BTreeSet<_> = others.iter().map(Statement::message).collect();
     assert_eq!(messages.len(), others.len());
 }

@@ -44,6 +44,7 @@ impl Agent {
         if case.without == Without::NewEpoch && self.forgets_stop(state) {
             self.grants = GuardGrants::new();
         }
+
         match self.holder.adopt(&desired, read) {
             Ok(()) => {
                 let mut desired = desired;
@@ -97,6 +98,7 @@ impl Agent {
         if case.without == Without::BothMajorities {
             known = Voters::uniform(known.configs.into_iter().flatten());
         }
+
         self.holder.know(answer.membership, known, now);
         if case.without == Without::OwnSend {
             return self.take_late(&answer, now);

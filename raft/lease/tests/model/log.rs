@@ -109,6 +109,7 @@ impl Log {
             incarnation: registered,
         };
         let id = MembershipId { term: 0, node: 0, index: 1 };
+
         Self(vec![State {
             index: 2,
             membership: Tail { id, step: 0 },
@@ -133,6 +134,7 @@ impl Log {
     pub fn push(&mut self, entry: Entry, case: &Case, keep_epoch: bool) {
         let mut state = self.last().clone();
         state.index += 1;
+
         match entry {
             Entry::Membership(tail) => {
                 state.previous = state.membership.id.index;
@@ -160,6 +162,7 @@ impl Log {
             }
             Entry::Receipt => state.location = WorkloadLocation::Elsewhere,
         }
+
         self.0.push(state);
     }
 }

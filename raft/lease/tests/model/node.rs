@@ -123,6 +123,7 @@ impl Node {
             }
             _ => {}
         }
+
         let answer = self.voter.answer(&asked, &local.view(), now).ok()?;
         if case.without == Without::Registration {
             self.newest = renewal.incarnation;

@@ -68,6 +68,7 @@ pub fn actions(world: &World, case: &Case, actions: &mut Vec<Action>) {
     voters_actions(world, case, actions);
     logs_actions(world, case, actions);
     agents_actions(world, case, actions);
+
     let left = &world.left;
     let last = world.log.last();
     let mut entry = |entry, allowed: bool| {
@@ -84,6 +85,7 @@ pub fn actions(world: &World, case: &Case, actions: &mut Vec<Action>) {
     entry(Entry::Open, left.opens > 0 && (last.lease.is_none() || refused));
     entry(Entry::Stop, left.stops > 0 && matches!(last.location, WorkloadLocation::Here(_)));
     entry(Entry::Cancel, left.cancels > 0 && matches!(last.location, WorkloadLocation::Stopping(_)));
+
     for receipt in 0..world.mail.receipts.len() {
         for quorum in quorums(world, case) {
             actions.push(Action::Receive { receipt, quorum });
@@ -138,11 +140,13 @@ fn logs_actions(world: &World, case: &Case, actions: &mut Vec<Action>) {
             actions.push(Action::AppendTail { node, tail });
         }
     }
+
     if case.at_once && next < case.plan.len() && world.left.proposals > 0 {
         for quorum in Quorum::majorities(&case.plan[next], case.nodes) {
             actions.push(Action::Change { quorum });
         }
     }
+
     for &tail in &world.proposals {
         let holds = |node: &&Part<crate::node::Node>| node.tail == Some(tail);
         let held: BTreeSet<_> = world.nodes.iter().filter(holds).map(|node| node.id).collect();
@@ -161,6 +165,7 @@ fn agents_actions(world: &World, case: &Case, actions: &mut Vec<Action>) {
         for answer in 0..world.mail.answers.len() {
             actions.push(Action::Take { answer, agent });
         }
+
         let from = match it.read {
             // It may read the same state again, with another lease.
             Some(read) if case.without == Without::OpeningRead => read,
@@ -173,6 +178,7 @@ fn agents_actions(world: &World, case: &Case, actions: &mut Vec<Action>) {
                 actions.push(Action::Read { agent, which });
             }
         }
+
         if case.guards && world.left.asks > 0 {
             for epoch in 1..=world.epoch().0 {
                 actions.push(Action::Ask { agent, epoch: Epoch(epoch) });
@@ -182,6 +188,7 @@ fn agents_actions(world: &World, case: &Case, actions: &mut Vec<Action>) {
             actions.push(Action::Sign { agent });
         }
     }
+
     for grant in 0..world.mail.grants.len() {
         actions.push(Action::Granted { grant });
     }
@@ -271,6 +278,7 @@ impl World {
                 self.mail.edit(|mail| mail.receipts.insert(receipt));
             }
         }
+
         Some(())
     }
 
@@ -315,6 +323,7 @@ impl World {
 
     fn membership(&mut self, action: &Action, case: &Case) {
         let (log, now) = (self.log.clone(), self.now);
+
         match *action {
             Action::Propose { node } => {
                 let tail = self.propose(node, case);
@@ -399,6 +408,7 @@ impl World {
         let finding = |generation| VoterFinding::LeaseEnded { cluster: cluster(), generation };
         let (in_force, voters) = (last.membership.id, &case.plan[last.membership.step]);
         let generation = last.lease?.generation;
+
         let mut nodes = BTreeSet::new();
         let mut statements = Vec::new();
         for statement in &self.mail.statements {
@@ -423,6 +433,7 @@ impl World {
                 });
             }
         }
+
         let demand = Demand {
             federation: FEDERATION,
             federation_generation: 0,

@@ -33,6 +33,7 @@ impl World {
         let mut nodes: Vec<Node> = (0..case.nodes).map(|id| Node::new(NodeId(id as u64), &log, 0)).collect();
         let mut agent = Agent::start(Incarnation(1), 0);
         agent.read(0, &log, case, 0).unwrap();
+
         let renewal = agent.renew(0).unwrap();
         let first = log.last().membership.id;
         let voters = |_| case.plan[0].clone();
@@ -40,6 +41,7 @@ impl World {
             let answer = node.answer(&renewal, &log, case, 0).unwrap();
             agent.take(&answer, &voters, first, case, 0).ok_or(()).ok();
         }
+
         Self {
             now: case.start(),
             log: Part::new(log),

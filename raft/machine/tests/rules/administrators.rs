@@ -181,15 +181,18 @@ fn format_5_refuses_the_appointment_as_an_unknown_action() {
         let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, switch) else { panic!() };
         scenario.federation.act(&second, Command::Approve { subject });
     }
+
     let (first, key) = (scenario.federation.coordinator(0), scenario.federation.ring.p256());
     let known = scenario.federation.statement(&first, appoint("neu", &key)).to_payload();
     let unknown = String::from_utf8(known.clone()).unwrap().replace("appointAdministrator", "laterAction").into_bytes();
+
     let before = scenario.federation.state.clone();
     let outcomes = [known, unknown].map(|payload| {
         scenario.federation.state = before.clone();
         let applied = scenario.federation.apply_bytes(&entry(scenario.federation.clock, &signed(&first, payload)));
         (applied.outcome, applied.record.outcome, scenario.federation.state.head().state)
     });
+
     assert!(matches!(&outcomes[0].0, Some(Outcome::Refused(Refusal::Malformed { .. }))), "{outcomes:?}");
     assert_eq!(outcomes[0], outcomes[1]);
 }

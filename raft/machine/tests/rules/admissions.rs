@@ -140,13 +140,17 @@ fn admission_proofs_cover_every_field() {
     let mut send = |request: &verbund_model::resource::AdmissionRequest, proofs| {
         federation.try_to(&invitation, Command::RequestAdmission { request: request.clone(), proofs })
     };
+
     assert_eq!(refused(send(&changed, good.clone())), bad("node"));
+
     let mut wrong = good.clone();
     wrong.issuing = proofs(&id, &node.id, &request, &node, &issuing).issuing;
     assert_eq!(refused(send(&request, wrong)), bad("issuing CA"));
+
     let mut empty = good.clone();
     empty.node = Der(Vec::new());
     assert_eq!(refused(send(&request, empty)), bad("node"));
+
     assert!(matches!(send(&request, good), Outcome::Accepted(_)));
 }
 
@@ -155,24 +159,30 @@ fn issuing_ca_needs_a_trust_anchor() {
     let mut federation = federation();
     let invitation = federation.invitation("west", "amt");
     let field = "request.issuingCertificate";
+
     // Another root with the issuer's name: only the signature differs.
     let forged = ask_with(&mut federation, &invitation, |f, request, _| {
         request.anchors = vec![Ca::root("root west", f.ring.p384()).der];
     });
     assert_eq!(invalid_field(forged), field);
+
     let unnamed = ask_with(&mut federation, &invitation, |f, request, _| {
         request.anchors = vec![Ca::root("another name", f.ring.p384()).der];
     });
     assert_eq!(invalid_field(unnamed), field);
+
     let none = ask_with(&mut federation, &invitation, |_, request, _| request.anchors.clear());
     assert_eq!(invalid_field(none), field);
+
     let damaged = ask_with(&mut federation, &invitation, |_, request, _| {
         let last = request.issuing_certificate.0.len() - 1;
         request.issuing_certificate.0[last] ^= 1;
     });
     assert_eq!(invalid_field(damaged), field);
+
     let garbage = ask_with(&mut federation, &invitation, |_, request, _| request.anchors = vec![Der(vec![1, 2, 3])]);
     assert_eq!(invalid_field(garbage), "request.anchors");
+
     let no_ca = ask_with(&mut federation, &invitation, |f, request, issuing| {
         let mut params = ca_params("west", None, 2040);
         params.is_ca = rcgen::IsCa::ExplicitNoCa;
@@ -180,6 +190,7 @@ fn issuing_ca_needs_a_trust_anchor() {
         request.issuing_certificate = Ca::own(params, issuing.clone()).der;
     });
     assert_eq!(invalid_field(no_ca), field);
+
     let short = ask_with(&mut federation, &invitation, |f, request, issuing| {
         // A root that may have no CA below it.
         let root = Ca::own(ca_params("root", Some(0), 2040), f.ring.p384());
@@ -187,12 +198,14 @@ fn issuing_ca_needs_a_trust_anchor() {
         (request.anchors, request.issuing_certificate) = (vec![root.der], below.der);
     });
     assert_eq!(invalid_field(short), field);
+
     let over = ask_with(&mut federation, &invitation, |f, request, issuing| {
         *issuing = f.ring.p384();
         let own = Ca::own(ca_params("west", Some(0), 2026), issuing.clone());
         (request.anchors, request.issuing_certificate) = (vec![own.der.clone()], own.der);
     });
     assert_eq!(invalid_field(over), field);
+
     // In an authority's PKI, the issuing CA itself is the anchor. Its issuer does not matter.
     let authority = ask_with(&mut federation, &invitation, |f, request, issuing| {
         let ministry = Ca::root("Ministerium", f.ring.p384());
@@ -390,20 +403,25 @@ fn plattformbetreiber_manages_only_own_sites() {
         issuing_proof: Der(issuing.sign(&binding)),
         node_proof: Der(node.sign(&binding)),
     };
+
     let refusal = federation.refused(&other, add(&issuing, &new));
     assert!(matches!(refusal, Refusal::NotAuthorised { .. }));
     let refusal = federation.refused(&author, add(&new, &new));
     assert_eq!(refusal, Refusal::BadProof { which: Phrase::Text("issuing CA".to_owned()) });
     let refusal = federation.refused(&author, add(&issuing, &issuing));
     assert_eq!(refusal, Refusal::BadProof { which: Phrase::Text("node".to_owned()) });
+
     assert_eq!(federation.act(&author, add(&issuing, &new)), Accepted::Admitted { node: NodeId(3) });
+
     federation.act(&author, Command::RemoveNode { node: NodeId(3) });
     let again = federation.refused(&author, add(&issuing, &new));
     assert!(matches!(again, Refusal::AlreadyExists { .. }), "the key of a removed node must not be registered again");
+
     let addresses = vec![address("localhost:1")];
     let refusal = federation.refused(&author, Command::UpdateNode { node: NodeId(3), addresses: addresses.clone() });
     assert!(matches!(refusal, Refusal::Conflict { .. }), "a removed node does not return");
     federation.act(&author, Command::UpdateNode { node, addresses });
+
     let statement = federation.statement(&author, Command::UpdateSite { site: name("west"), land: name("DE-BE") });
     let version = federation.state.site(&name("west")).unwrap().version;
     let outcome = federation.send(&author, with(statement, Precondition::Version(version)));
@@ -427,11 +445,14 @@ fn site_has_at_most_sixteen_nodes() {
         };
         federation.try_to(&author, command)
     };
+
     for counter in 3..=17 {
         assert_eq!(add(), Outcome::Accepted(Accepted::Admitted { node: NodeId(counter) }));
     }
     assert!(matches!(refused(add()), Refusal::TooLarge { found: 17, limit: 16, .. }));
+
     federation.act(&author, Command::RemoveNode { node: NodeId(9) });
+
     // A removed node makes room for another, but its id is not reused.
     let node = federation.ring.p256();
     let binding = node_binding(&federation.state.federation().value.id, &name("west"), &node.key);

@@ -112,10 +112,12 @@ fn two_thirds_of_the_sites_appoint_after_seven_days() {
     let mut land = Land::after_a_year(&[0]);
     let (set, new) = land.next();
     let ada = land.federation.ada();
+
     // Anybody may submit the signatures, because each signature proves itself. Three of four sites are two thirds.
     let two = land.appoint(&["nord", "ost"], &set);
     let Accepted::Waiting { subject, have: 2, need: 3 } = land.federation.act(&ada, two) else { panic!() };
     assert_eq!((land.only().hash, land.only().effective), (subject, None));
+
     let third = land.appoint(&["sued"], &set);
     let silent = land.federation.coordinator(2);
     assert!(
@@ -124,6 +126,7 @@ fn two_thirds_of_the_sites_appoint_after_seven_days() {
     );
     let at = land.federation.state.time() + APPOINTMENT_NOTICE;
     assert_eq!(land.only().effective, Some(at));
+
     // A fourth signature does not restart the notice. No node can install the set early.
     let fourth = land.appoint(&["west"], &set);
     land.federation.act(&ada, fourth);
@@ -133,6 +136,7 @@ fn two_thirds_of_the_sites_appoint_after_seven_days() {
     assert!(land.takes_effect());
     assert_eq!(land.federation.state.federation().value.coordinators, set);
     assert_eq!((land.federation.state.appointments().count(), land.federation.state.living_coordinators(at)), (0, 3));
+
     // The new coordinators decide now. The old ones no longer do, not even the one whose key had not lapsed.
     let rule = Command::Propose { action: Action::SetPolicy { name: name("neu"), document: document("{}") } };
     let Accepted::Waiting { subject, .. } = land.federation.act(&new[0], rule) else { panic!() };
@@ -201,18 +205,22 @@ fn objections_of_enough_coordinators_stop_the_appointment() {
     let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
     land.federation.act(&ada, command.clone());
     let (appointment, at) = (land.only().hash, land.only().effective.unwrap());
+
     let object = Command::ObjectToAppointment { appointment };
     assert!(matches!(land.federation.refused(&ada, object.clone()), Refusal::NotAuthorised { .. }));
+
     // One objection is not enough. As for exclusions, an objection with a lapsed key counts as well.
     let waiting = Accepted::Waiting { subject: appointment, have: 1, need: 2 };
     assert_eq!(land.federation.act(&land.federation.coordinator(0), object.clone()), waiting);
     assert!(matches!(land.federation.act(&land.federation.coordinator(0), object.clone()), Accepted::Unchanged { .. }));
+
     let mut one = land.federation.state.clone();
     assert!(matches!(land.federation.act(&land.federation.coordinator(1), object), Accepted::Changed { .. }));
     assert!(land.only().stopped);
     conflict(&land.federation.refused(&ada, command), "stopped");
     land.federation.wait_until(at);
     assert!(!land.takes_effect());
+
     // Control: with only one objection, the appointment takes effect.
     std::mem::swap(&mut land.federation.state, &mut one);
     land.federation.wait_until(at + 1);
@@ -230,6 +238,7 @@ fn only_the_sites_root_can_sign_an_appointment() {
     let federation = land.federation.state.federation().value.clone();
     let of_generation = appointment_binding(&federation.id, 1, &set);
     let signature = |bytes: Vec<u8>| SiteSignature { site: name("nord"), signature: Der(bytes) };
+
     for wrong in [
         land.signed_with("ost", &root, &set),
         land.signed_with("nord", &issuing, &set),
@@ -241,9 +250,11 @@ fn only_the_sites_root_can_sign_an_appointment() {
         let refusal = land.federation.refused(&ada, bring(wrong));
         assert!(matches!(&refusal, Refusal::Invalid { field, .. } if field.starts_with("signatures.")), "{refusal:?}");
     }
+
     let nowhere = SiteSignature { site: name("nirgends"), ..land.signature("nord", &set) };
     assert!(matches!(land.federation.refused(&ada, bring(nowhere)), Refusal::NotFound { .. }));
     assert_eq!(land.federation.state.appointments().count(), 0);
+
     let good = land.signature("nord", &set);
     assert!(matches!(land.federation.act(&ada, bring(good.clone())), Accepted::Waiting { have: 1, need: 3, .. }));
     assert!(matches!(land.federation.act(&ada, bring(good)), Accepted::Unchanged { .. }));
@@ -260,6 +271,7 @@ fn invalid_coordinator_sets_cannot_be_appointed() {
         let keys = [&set.keys[..2], std::slice::from_ref(key)].concat();
         CoordinatorSet { keys, ..set.clone() }
     };
+
     for (wrong, refusal) in [
         (CoordinatorSet { version: 3, ..set.clone() }, "invalid"),
         (CoordinatorSet { threshold: 1, ..set.clone() }, "invalid"),
@@ -270,8 +282,10 @@ fn invalid_coordinator_sets_cannot_be_appointed() {
         let command = land.appoint(&["nord"], &wrong);
         assert_eq!(land.federation.refused(&ada, command).name(), refusal, "{wrong:?}");
     }
+
     let none = Command::AppointCoordinators { coordinators: set.clone(), signatures: vec![] };
     assert_eq!(land.federation.refused(&ada, none).name(), "invalid");
+
     let many = vec![land.signature("nord", &set); MAX_SITE_SIGNATURES as usize + 1];
     let many = Command::AppointCoordinators { coordinators: set.clone(), signatures: many };
     assert_eq!(land.federation.refused(&ada, many).name(), "too-large");
@@ -334,23 +348,27 @@ fn excluded_sites_do_not_count_for_an_appointment() {
     let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
     land.federation.act(&ada, command.clone());
     let at = land.only().effective.unwrap();
+
     let exclude = |f: &Federation, site: &str, after: Option<(u64, Hash)>| {
         let order: Order = f.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
         let directive = directive(f, order, after);
         let hash = verbund_identity::sha256(&directive.to_payload());
         (Command::RecordDirective { directive: signed_by(&directive, &[f.coordinator(1), f.coordinator(2)]) }, hash)
     };
+
     let node = land.federation.founders.node.clone();
     let (record, first) = exclude(&land.federation, "ost", None);
     land.federation.act(&node, record);
     // Two of the three remaining sites are still two thirds.
     assert_eq!(land.federation.state.support(land.only()), (2, 2));
+
     let (record, _) = exclude(&land.federation, "sued", Some((1, first)));
     land.federation.act(&node, record);
     assert_eq!(land.federation.state.support(land.only()), (1, 2));
     land.federation.wait_until(at);
     assert!(!land.takes_effect());
     assert!(matches!(land.federation.refused(&ada, command), Refusal::Excluded { .. }));
+
     // Another site completes the two thirds again, and the notice restarts.
     let west = land.appoint(&["west"], &set);
     land.federation.act(&ada, west);
@@ -385,18 +403,21 @@ fn user_cannot_take_over_an_appointed_key() {
     let mut land = Land::new();
     let node = land.federation.founders.node.clone();
     land.federation.act(&node, crate::crypto::everything());
+
     // This is only possible where users may have keys of the coordinators' algorithm.
     let authors = vec![Algorithm::P384, Algorithm::P256];
     let profile = CryptoProfile { version: 2, authors, ..CryptoProfile::default() };
     let set = crate::crypto::set(&profile, &[NodeId(2), NodeId(3), NodeId(4)]);
     let Accepted::Waiting { subject, .. } = land.federation.act(&land.federation.coordinator(0), set) else { panic!() };
     land.federation.act(&land.federation.coordinator(1), Command::Approve { subject });
+
     let mut land = land.a_year_later(&[]);
     let (set, new) = land.next();
     let (ada, command) = (land.federation.ada(), land.appoint(&["nord", "ost", "sued"], &set));
     land.federation.act(&ada, command);
     let take = Command::AddUserKey { organisation: name("kost"), user: name("ada"), key: new[0].key.clone() };
     land.federation.act(&ada, take);
+
     land.federation.wait_until(land.only().effective.unwrap());
     assert!(land.takes_effect());
     assert_eq!(land.federation.state.key(&new[0].id).unwrap().value.owner, KeyOwner::Coordinator);

@@ -92,6 +92,7 @@ impl Scene {
 #[test]
 fn a_planned_move_waits_for_its_window() {
     let mut scene = Scene::new(WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) });
+
     let not_now = scene.refused(scene.relocate(None));
     // Saturday, 3 January, 22:00 in Berlin.
     let opens = START + 2 * 24 * HOUR + 21 * HOUR;
@@ -103,6 +104,7 @@ fn a_planned_move_waits_for_its_window() {
         scene.refused(Command::StartDrill { workload: workload("w"), emergency: None }),
         Refusal::NotNow { .. }
     ));
+
     // The dry run reports the closed window as well, but still shows the plan.
     let dry = scene.scenario.federation.state.move_dry_run(
         &workload("w"),
@@ -112,6 +114,7 @@ fn a_planned_move_waits_for_its_window() {
     );
     let dry = dry.unwrap();
     assert!(dry.plan.changed && matches!(dry.closed, Some(Refusal::NotNow { .. })));
+
     // Once the window is open, the move is an ordinary change.
     scene.scenario.federation.wait_until(opens);
     scene.act(scene.relocate(None));
@@ -142,16 +145,19 @@ fn freezes_of_organisation_and_sites_block_a_move() {
     };
     let ends = START + 6 * 24 * HOUR - HOUR;
     let frozen = (Some("Jahreswechsel".to_owned()), Some(ends));
+
     scene.organisation(turn_of_the_year());
     let found = closed(scene.refused(scene.relocate(None)));
     assert_eq!(found, ("organisation kost".to_owned(), frozen.0.clone(), frozen.1));
     scene.organisation(Maintenance::default());
+
     for cluster in [from, to] {
         scene.site(&cluster, turn_of_the_year());
         let site = format!("site {}", cluster.trim_start_matches("c-"));
         assert_eq!(closed(scene.refused(scene.relocate(None))), (site, frozen.0.clone(), frozen.1));
         scene.site(&cluster, Maintenance::default());
     }
+
     scene.act(scene.relocate(None));
 }
 
@@ -197,6 +203,7 @@ fn due_move_waits_for_its_window() {
     let mut wanted = WorkloadSpec { maintenance: saturday_night(), ..guarded(AUTOMATIC) };
     wanted.requirements.evidence = [EvidenceKind::C5].into();
     wanted.standby = None;
+
     let mut scenario = Scenario::new();
     let until = |days: u64| START + days * 24 * HOUR;
     for (number, site) in ["nord", "site-b", "site-c"].iter().enumerate() {
@@ -211,12 +218,14 @@ fn due_move_waits_for_its_window() {
         let chef = scenario.chefs[number].clone();
         scenario.federation.act(&chef, Command::ApplyEvidence { evidence });
     }
+
     wanted.requirements.sites = [name("nord")].into();
     let ada = scenario.ada();
     scenario.federation.act(&ada, apply("w", wanted.clone()));
     wanted.requirements.sites = [].into();
     scenario.federation.act(&ada, apply("w", wanted));
     assert_eq!(scenario.copies("w"), [("c-nord".to_owned(), Active, 1)]);
+
     // On Friday, the evidence has expired. The workload must leave the site, but waits for the window.
     scenario.federation.wait_until(until(1) + HOUR);
     let now = scenario.federation.clock;
@@ -226,9 +235,11 @@ fn due_move_waits_for_its_window() {
     scenario.federation.act(&node, Command::Replan { workload: workload("w") });
     assert_eq!(scenario.placement("w").waiting, Some(Waiting::Window));
     assert_eq!(scenario.copies("w"), [("c-nord".to_owned(), Active, 1)]);
+
     // It stays on the list of workloads to check, but nothing is due.
     assert!(scenario.federation.state.restless().any(|name| *name == workload("w")));
     assert!(!scenario.federation.state.is_due(&workload("w"), now));
+
     // A freeze delays the move further. Long after the evidence expired, the window opens and the move is due.
     let maintenance = Maintenance {
         windows: vec![],
@@ -242,6 +253,7 @@ fn due_move_waits_for_its_window() {
     let opens = until(23) + 21 * HOUR;
     let due = |now| scenario.federation.state.is_due(&workload("w"), now);
     assert!(!due(until(9) + 22 * HOUR) && !due(opens - 1) && due(opens));
+
     scenario.federation.wait_until(opens);
     scenario.federation.act(&node, Command::Replan { workload: workload("w") });
     let placement = scenario.placement("w");
@@ -311,20 +323,25 @@ fn repeated_impairment_opens_one_incident() {
         observation.measured = measured;
         scene.scenario.federation.act(&agent, Command::Observe { cluster: cluster.clone(), observation });
     };
+
     say(&mut scene, "kein Speicher", 10);
     let open = |scene: &Scene| scene.incidents().into_iter().filter(|incident| !incident.resolved).collect::<Vec<_>>();
     let incident = open(&scene)[0].clone();
     assert!(incident.reason.contains("kein Speicher"));
+
     // Only the workload's operator may close the incident. It stays closed until another problem is reported.
     let close = Command::CloseIncident { name: incident.name.clone() };
     let other = scene.scenario.chefs[1].clone();
     assert!(matches!(scene.scenario.refused_everywhere(&other, close.clone()), Refusal::NotAuthorised { .. }));
     assert!(matches!(scene.act(close.clone()), Accepted::Changed { .. }));
     assert!(matches!(scene.act(close), Accepted::Unchanged { .. }));
+
     say(&mut scene, "kein Speicher", 20);
     assert!(open(&scene).is_empty());
+
     say(&mut scene, "kein Netz", 30);
     assert_eq!(open(&scene).len(), 1);
+
     say(&mut scene, "", 40);
     assert!(open(&scene).is_empty(), "the incident must be resolved automatically");
 }
@@ -364,6 +381,7 @@ fn incidents_are_opened_in_batches() {
         scenario.federation.act(&ada, apply(workload, wanted.clone()));
     }
     let before: Vec<_> = scenario.federation.state.placements().cloned().collect();
+
     scenario.find(&ended("c-nord", 1));
     let verdict = scenario.federation.state.verdicts().last().unwrap().value.index;
     let mut told = vec![scenario.federation.state.incidents().count()];
@@ -372,6 +390,7 @@ fn incidents_are_opened_in_batches() {
         scenario.federation.act(&node, Command::PlanNext { verdict });
         told.push(scenario.federation.state.incidents().count());
     }
+
     assert_eq!(told, [BATCH, 2 * BATCH, names.len()]);
     assert!(before.iter().eq(scenario.federation.state.placements()), "the workloads must stay where they are");
 }
@@ -390,6 +409,7 @@ fn invalid_windows_and_freezes_are_refused() {
         reason: reason.to_owned(),
     };
     let all = Weekday::ALL;
+
     let wrong = [
         ("windows[0].days", Maintenance { windows: vec![window(&[], "10:00", "12:00")], freezes: vec![] }),
         ("windows[0].from", Maintenance { windows: vec![window(&all, "10:00", "10:00")], freezes: vec![] }),
@@ -397,6 +417,7 @@ fn invalid_windows_and_freezes_are_refused() {
         ("freezes[0].to", Maintenance { windows: vec![], freezes: vec![freeze("2026-02-02", "2026-02-01", "r")] }),
         ("freezes[0].reason", Maintenance { windows: vec![], freezes: vec![freeze("2026-02-01", "2026-02-02", "")] }),
     ];
+
     for (part, maintenance) in wrong {
         let organisation = name("kost");
         let refusal =
@@ -408,10 +429,12 @@ fn invalid_windows_and_freezes_are_refused() {
         let refusal = scene.refused(apply("w", WorkloadSpec { maintenance, ..guarded(AUTOMATIC) }));
         assert!(matches!(&refusal, Refusal::Invalid { field, .. } if field == &format!("spec.maintenance.{part}")));
     }
+
     let many = Maintenance { windows: vec![window(&all, "10:00", "12:00"); 9], freezes: vec![] };
     let organisation = name("kost");
     let refusal = scene.refused(Command::SetOrganisationMaintenance { organisation, maintenance: many });
     assert!(matches!(refusal, Refusal::TooLarge { .. }));
+
     // Only users of the organisation or the site may set them.
     let other = scene.scenario.chefs[1].clone();
     for command in [

@@ -53,6 +53,7 @@ fn replicas_agree_on_damaged_entries() {
     let mut random = Random::new(7);
     let start = federation.state.clone();
     let mut second = start.clone();
+
     let (mut refused, mut accepted) = (0, 0);
     for round in 0..20_000_u64 {
         let mut bytes = corpus[random.below(corpus.len())].clone();
@@ -65,6 +66,7 @@ fn replicas_agree_on_damaged_entries() {
         } else {
             damage(&mut random, &mut bytes, &corpus);
         }
+
         federation.index += 1;
         let first = federation.state.apply(at(federation.index), LogEntry::Command(&bytes), &federation.verifier);
         assert_eq!(second.apply(at(federation.index), LogEntry::Command(&bytes), &federation.verifier), first);
@@ -74,6 +76,7 @@ fn replicas_agree_on_damaged_entries() {
         }
         assert_eq!(federation.state.head(), second.head());
     }
+
     // Without accepted entries, this test would prove nothing.
     assert!(accepted >= 150 && refused > 15_000, "{accepted} accepted, {refused} refused");
     assert_eq!(federation.state.recompute_hash(), federation.state.head().state);
@@ -86,6 +89,7 @@ fn any_signed_payload_is_answered() {
     let author = federation.organisation("amt");
     let mut random = Random::new(8);
     let mut accepted = 0;
+
     for round in 0..5_000 {
         let apply = Command::DeleteCatalogueEntry { name: name("dienst") };
         let mut payload = federation.statement(&author, apply).to_payload();
@@ -93,6 +97,7 @@ fn any_signed_payload_is_answered() {
             let others = [payload.clone(), br#"{"v":1e999,"x":[[[[]]]],"":null}"#.to_vec()];
             damage(&mut random, &mut payload, &others);
         }
+
         let before = federation.state.head().state;
         let outcome = federation.apply(&signed(&author, payload));
         let Outcome::Refused(refusal) = outcome else {
@@ -105,6 +110,7 @@ fn any_signed_payload_is_answered() {
             accepted += u64::from(refusal.name() == "not-found");
         }
     }
+
     assert!(accepted >= 100, "only {accepted} undamaged payloads were accepted");
 }
 
@@ -114,6 +120,7 @@ fn damaged_snapshots_and_records_are_errors() {
     federation.organisation("amt");
     let records: Vec<Vec<u8>> = federation.state.records().collect();
     let mut random = Random::new(9);
+
     for _ in 0..5_000 {
         let mut damaged = records.clone();
         let place = random.below(damaged.len());
@@ -121,12 +128,14 @@ fn damaged_snapshots_and_records_are_errors() {
         if damaged == records {
             continue;
         }
+
         let mut restore = Restore::new();
         let pushed = damaged.iter().try_for_each(|record| restore.push(record));
         if pushed.is_ok() {
             assert!(restore.finish().is_err(), "damaged record {place} was accepted");
         }
     }
+
     for _ in 0..5_000 {
         let bytes: Vec<u8> = (0..random.below(100)).map(|_| random.next() as u8).collect();
         let _ = AuditRecord::from_bytes(&bytes);

@@ -101,15 +101,18 @@ fn lapsed_key_cannot_be_renewed() {
     let mut f = Federation::new();
     year_of(&mut f, &[0, 1]);
     let gone = f.coordinator(2);
+
     for command in [Command::ProveCoordinator {}, rule("x"), Command::ResumeOrganisation { name: name("kost") }] {
         lapsed(&f.try_to(&gone, command), &gone);
     }
     assert_eq!(life(&f, 2).proven, START, "an open session must not renew the key");
+
     // A copied list of keys does not bring it back either.
     let all: Vec<_> = (0..3).map(|number| f.coordinator(number).key).collect();
     let copied = Command::Propose { action: Action::SetCoordinators { keys: all.clone(), threshold: 2 } };
     let first = f.coordinator(0);
     lapsed(&f.try_to(&first, copied), &gone);
+
     let fresh = f.ring.p384();
     let keys = vec![all[0].clone(), all[1].clone(), fresh.key.clone()];
     let replace = Command::Propose { action: Action::SetCoordinators { keys, threshold: 2 } };

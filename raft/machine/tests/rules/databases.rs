@@ -173,10 +173,12 @@ fn standby_that_may_lack_rows_waits_for_a_person() {
         (&[Streaming, Joining], "may lack the last rows"),
         (&[Streaming, Joining, Current, Detached], "lacks the rows written since 20"),
     ];
+
     for (states, said) in cases {
         let mut scene = Scene::new(with_data());
         scene.observe(states);
         scene.lose_primary_for_good();
+
         assert_eq!(
             (scene.active(), scene.waiting()),
             (Some(scene.primary.clone()), Some(Waiting::Person)),
@@ -374,6 +376,7 @@ fn refusal_names_the_field_that_would_lose_rows() {
         data: Some(Data { postgres: postgres.into(), wait }),
         ..cluster(json!({}))
     };
+
     let cases = [
         (WorkloadSpec { mode: Mode::Exclusive { fence: FenceLevel::Agent }, ..with_data() }, "spec.mode"),
         (WorkloadSpec { standby: None, ..with_data() }, "spec.standby"),
@@ -387,13 +390,16 @@ fn refusal_names_the_field_that_would_lose_rows() {
         (commit("OFF"), "spec.manifests[0].spec.postgresql.parameters.synchronous_commit"),
         (commit("local"), "spec.manifests[0].spec.postgresql.parameters.synchronous_commit"),
     ];
+
     let mut scenario = Scenario::new();
     scenario.federation.switch_all_on();
     let ada = scenario.ada();
+
     for (wanted, named) in cases {
         let refusal = scenario.federation.refused(&ada, apply("w", wanted));
         assert!(matches!(&refusal, Refusal::Invalid { field, .. } if field == named), "{named}: {refusal}");
     }
+
     for wanted in [commit("on"), cluster(json!({ "minSyncReplicas": 0 })), WorkloadSpec { rpo: 5, ..commit("off") }] {
         scenario.federation.act(&ada, apply("w", wanted));
     }
@@ -408,6 +414,7 @@ fn format_5_treats_new_fields_like_unknown_ones() {
     let statement: Statement =
         scenario.federation.statement(&ada, apply("w", WorkloadSpec { data: None, ..with_data() }));
     let payload = String::from_utf8(statement.to_payload()).unwrap();
+
     let answer = |payload: String| {
         let bytes = entry(scenario.federation.clock, &signed(&ada, payload.into_bytes()));
         let mut state = scenario.federation.state.clone();
@@ -417,12 +424,14 @@ fn format_5_treats_new_fields_like_unknown_ones() {
             .outcome
     };
     let with = |field: &str| answer(payload.replace("\"stopBudget\"", &format!("{field},\"stopBudget\"")));
+
     let unknown = with(r#""unknown":1"#);
     assert!(matches!(unknown, Some(Outcome::Refused(Refusal::Malformed { .. }))), "{unknown:?}");
     for field in [r#""data":{"postgres":"db"}"#, r#""data":null"#, r#""names":[]"#, r#""names":[{"host":"a.example"}]"#]
     {
         assert_eq!(with(field), unknown, "{field}");
     }
+
     let report = Command::ReportDatabase {
         cluster: name("c-nord"),
         workload: name("w"),

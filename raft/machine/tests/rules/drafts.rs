@@ -55,15 +55,19 @@ fn last_needed_signature_puts_the_directive_in_force() {
         scenario.federation.state.site(&name("site-b")).unwrap().value.standing == Standing::Active
     };
     assert!(waiting(&scenario));
+
     // A second signature of the same coordinator changes nothing.
     let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
     let again = scenario.federation.act(&first, sign(hash, &drawn, &first));
     assert!(matches!(again, Accepted::Unchanged { .. }) && waiting(&scenario), "{again:?}");
+
     scenario.federation.act(&second, sign(hash, &drawn, &second));
+
     let state = &scenario.federation.state;
     assert_eq!(state.site(&name("site-b")).unwrap().value.standing, Standing::Excluded);
     assert_eq!(state.node(&NodeId(2)).unwrap().value.standing, NodeStanding::Removed);
     let recorded = &state.directive(&sha256(&drawn.to_payload())).unwrap().value;
+
     // The recorded directive can be verified without the state.
     let federation = &state.federation().value;
     assert_eq!(Directive::verify(&recorded.signed, federation, &scenario.federation.verifier), Ok(drawn));
@@ -91,19 +95,24 @@ fn invalid_directive_proposals_are_refused() {
     let by = |signers: &[&Signer], drawn: &Directive| {
         issue(signed_by(drawn, &signers.iter().map(|one| (*one).clone()).collect::<Vec<_>>()))
     };
+
     refused(&mut scenario, &ada, by(&[&ada], &drawn), "a coordinator");
     refused(&mut scenario, &first, by(&[], &drawn), "signs it first");
     refused(&mut scenario, &first, by(&[&second], &drawn), "signs it first");
     refused(&mut scenario, &first, by(&[&first, &ada], &drawn), "is no coordinator's");
     refused(&mut scenario, &first, by(&[&first, &first], &drawn), "stands twice");
+
     let mut forged = signed_by(&drawn, &[first.clone(), second.clone()]);
     forged.signatures[1].signature.0[60] ^= 1;
     refused(&mut scenario, &first, issue(forged), "is not one of coordinator");
+
     let later = Directive { number: 3, predecessor: Hash([1; 32]), ..drawn.clone() };
     refused(&mut scenario, &first, by(&[&first], &later), "record that one first");
+
     let recovery = crate::recoveries::recovery(&scenario, 2, &[0, 1]);
     let recovery = Directive { order: verbund_model::resource::Order::Recover(recovery), ..drawn.clone() };
     refused(&mut scenario, &first, by(&[&first], &recovery), "travels as a file");
+
     // Control: the unchanged directive is accepted.
     scenario.federation.act(&first, by(&[&first], &drawn));
 }
@@ -131,13 +140,16 @@ fn outdated_directive_proposals_cannot_be_signed() {
     let mut scenario = scenario();
     let ((b, drawn_b), (c, drawn_c)) = (proposed(&mut scenario, "site-b"), proposed(&mut scenario, "site-c"));
     let second = scenario.federation.coordinator(1);
+
     scenario.federation.act(&second, sign(b, &drawn_b, &second));
     refused(&mut scenario, &second, sign(c, &drawn_c, &second), "draw this one up anew");
     assert!(!scenario.federation.state.is_excluded_site(&name("site-c")));
+
     // The next proposal deletes those that can no longer be signed.
     let (c, drawn_c) = proposed(&mut scenario, "site-c");
     assert_eq!(scenario.federation.state.proposals().filter(|one| !one.value.done).count(), 1);
     assert!(scenario.federation.state.proposal(&b).is_none());
+
     let mut keys: Vec<_> = (0..3).map(|n| scenario.federation.coordinator(n).key).collect();
     keys[2] = scenario.federation.ring.p384().key;
     let action = Action::SetCoordinators { keys, threshold: 2 };
@@ -146,6 +158,7 @@ fn outdated_directive_proposals_cannot_be_signed() {
         panic!()
     };
     scenario.federation.act(&second, Command::Approve { subject });
+
     let old = DirectiveError::WrongSet { found: 1, current: 2 }.to_string();
     refused(&mut scenario, &second, sign(c, &drawn_c, &second), &old);
 }
@@ -156,14 +169,17 @@ fn approval_can_be_withdrawn_before_the_action() {
     let (hash, drawn) = proposed(&mut scenario, "site-b");
     let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
     let back = Command::WithdrawApproval { proposal: hash };
+
     let nothing = scenario.federation.act(&second, back.clone());
     assert!(
         matches!(nothing, Accepted::Unchanged { .. }),
         "withdrawing a missing approval must change nothing: {nothing:?}"
     );
+
     scenario.federation.act(&first, back);
     assert!(scenario.federation.state.proposal(&hash).is_none());
     refused(&mut scenario, &second, sign(hash, &drawn, &second), "does not exist");
+
     // Once a proposal is carried out, its approvals cannot be withdrawn.
     let action = Action::SetPolicy { name: name("regel"), document: document("{}") };
     let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, Command::Propose { action }) else {
@@ -213,10 +229,12 @@ fn disabled_command_is_answered_like_an_unknown_one() {
             let Accepted::Waiting { subject, .. } = scenario.federation.act(&first, switch) else { panic!() };
             scenario.federation.act(&second, Command::Approve { subject });
         }
+
         let first = scenario.federation.coordinator(0);
         let drawn = directive(&scenario.federation, site_order(&scenario.federation, "site-b"), None);
         let statement = scenario.federation.statement(&first, issue(signed_by(&drawn, std::slice::from_ref(&first))));
         let unknown = String::from_utf8(statement.to_payload()).unwrap().replace("issueDirective", "laterAction");
+
         // The previous release fails on the unknown action. Newer ones must not give more details, even if the
         // statement's version is unknown.
         let later = Statement { v: 9, ..statement.clone() };
@@ -227,6 +245,7 @@ fn disabled_command_is_answered_like_an_unknown_one() {
             let applied = scenario.federation.apply_bytes(&entry(scenario.federation.clock, &signed(&first, payload)));
             outcomes.push((applied.outcome, applied.record.outcome, scenario.federation.state.head().state));
         }
+
         assert!(matches!(&outcomes[0].0, Some(Outcome::Refused(Refusal::Malformed { .. }))), "{outcomes:?}");
         assert!(outcomes.iter().all(|one| *one == outcomes[0]), "{outcomes:?}");
     }

@@ -103,7 +103,9 @@ fn members(configs: &[&[u64]]) -> Membership {
 fn exclusion_ends_a_sites_membership() {
     let mut scenario = Scenario::new();
     let order = site_order(&scenario.federation, "site-b");
+
     let hash = exclude(&mut scenario, order.clone());
+
     let state = &scenario.federation.state;
     assert_eq!(state.site(&name("site-b")).unwrap().value.standing, Standing::Excluded);
     assert_eq!(state.node(&NodeId(2)).unwrap().value.standing, NodeStanding::Removed);
@@ -114,11 +116,13 @@ fn exclusion_ends_a_sites_membership() {
     assert_eq!(order.keys().len(), 5, "keys of root, issuing CA, sealing, node and agent");
     assert!(state.is_excluded_site(&name("site-b")) && state.is_excluded_node(NodeId(2)));
     assert!(!state.is_excluded_organisation(&name("b")), "the site's organisation must stay");
+
     let recorded = &state.directive(&hash).unwrap().value;
     assert_eq!((recorded.number, &recorded.order, recorded.beside), (1, &order, None));
     let mut distrust = verbund_identity::directive::Distrust::default();
     distrust.add(&order);
     assert_eq!(state.distrust(), distrust, "the state must distrust exactly what the order names");
+
     // Other members are not affected.
     assert_eq!(state.organisation(&name("b")).unwrap().value.standing, Standing::Active);
     assert_eq!(state.node(&NodeId(3)).unwrap().value.standing, NodeStanding::Active);
@@ -130,14 +134,17 @@ fn excluded_voter_is_voted_out() {
     let now = scenario.federation.state.membership().0.clone();
     assert_eq!(now.configs, members(&[&[1, 2, 3]]).configs);
     let before = scenario.federation.index;
+
     let order = site_order(&scenario.federation, "site-b");
     exclude(&mut scenario, order);
+
     let (state, basis) = (&scenario.federation.state, scenario.federation.index);
     assert_eq!(
         voter_plan(state).voters,
         BTreeSet::from([NodeId(1)]),
         "two remaining organisations must have one voter"
     );
+
     // A follower accepts the planned change, but no change that keeps the excluded node.
     let joint = members(&[&[1, 2, 3], &[1]]);
     assert_eq!(state.vet_membership(&now, &joint, basis), Ok(()));
@@ -163,6 +170,7 @@ fn directive_needs_signatures_of_m_coordinators() {
         bad(&refusal, part);
         assert!(matches!(alarm, Some(Alarm::FalseCause { .. })), "{alarm:?}");
     };
+
     tried(&mut scenario, signed_by(&good, &coordinators[..1]), "1 coordinators signed the directive, and 2 must");
     tried(&mut scenario, signed_by(&good, &[]), "0 coordinators");
     let twice = [coordinators[1].clone(), coordinators[1].clone()];
@@ -171,12 +179,14 @@ fn directive_needs_signatures_of_m_coordinators() {
     tried(&mut scenario, signed_by(&good, &stranger), "is no coordinator's");
     let user = [coordinators[0].clone(), scenario.federation.ada()];
     tried(&mut scenario, signed_by(&good, &user), "is no coordinator's");
+
     let mut forged = signed_by(&good, &coordinators[..2]);
     forged.signatures[1].signature.0[60] ^= 1;
     tried(&mut scenario, forged, "is not one of coordinator");
     let mut moved = signed_by(&good, &coordinators[..2]);
     moved.payload = signed_by(&Directive { issued: 1, ..good.clone() }, &[]).payload;
     tried(&mut scenario, moved, "is not one of coordinator");
+
     let of_coordinator = Order::ExcludeSite {
         site: name("site-b"),
         nodes: [].into(),
@@ -185,6 +195,7 @@ fn directive_needs_signatures_of_m_coordinators() {
     };
     let names = directive(&scenario.federation, of_coordinator, None);
     tried(&mut scenario, signed_by(&names, &coordinators[..2]), "of a coordinator");
+
     // Control: two coordinators are enough.
     scenario.federation.act(&node, brought(signed_by(&good, &coordinators[..2])));
 }
@@ -199,18 +210,23 @@ fn directive_is_bound_to_federation_generation_and_coordinators() {
         let command = record(&scenario.federation, directive);
         scenario.refused_with(&node, command)
     };
+
     let found = verbund_model::FederationId(Hash([7; 32]));
     let other = Directive { federation: found, predecessor: found.0, ..good.clone() };
     assert_eq!(tried(&mut scenario, &other).0, Refusal::WrongFederation { found });
+
     let (refusal, alarm) = tried(&mut scenario, &Directive { generation: 1, ..good.clone() });
     assert_eq!(refusal, Refusal::WrongGeneration { found: 1, current: 0 });
     assert!(alarm.is_some(), "no honest node submits a directive of a later generation");
+
     // A recovery is only valid in its own kind of entry, never in a command.
     let recovery = crate::recoveries::recovery(&scenario, 2, &[0, 1]);
     let (refusal, _) = tried(&mut scenario, &Directive { order: Order::Recover(recovery), ..good.clone() });
     assert!(matches!(refusal, Refusal::NotEnabled { .. }), "{refusal:?}");
+
     let later = Directive { coordinator_set_version: 2, ..good.clone() };
     bad(&tried(&mut scenario, &later).0, "version 2 of the set of coordinators, but version 1 is in force");
+
     // Once the coordinators are replaced, a directive of the former ones is refused although all signatures are valid.
     let mut keys: Vec<_> = (0..3).map(|n| scenario.federation.coordinator(n).key).collect();
     let fresh = scenario.federation.ring.p384();
@@ -221,9 +237,11 @@ fn directive_is_bound_to_federation_generation_and_coordinators() {
         panic!("the proposal is not waiting")
     };
     scenario.federation.act(&second, Command::Approve { subject });
+
     let (refusal, alarm) = tried(&mut scenario, &good);
     bad(&refusal, "version 1 of the set of coordinators, but version 2 is in force");
     assert_eq!(alarm, None, "an honest node may submit an outdated directive");
+
     let signers = [first, second];
     let anew = signed_by(&later, &signers);
     scenario.federation.act(&node, Command::RecordDirective { directive: anew });
@@ -236,15 +254,18 @@ fn only_nodes_and_coordinators_submit_directives() {
     let first = directive(&scenario.federation, order, None);
     let command = record(&scenario.federation, &first);
     let invitation = scenario.federation.invitation("west", "b");
+
     for author in [scenario.ada(), scenario.chefs[1].clone(), scenario.agent("c-nord"), invitation] {
         let refusal = scenario.refused_everywhere(&author, command.clone());
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
     }
+
     let coordinator = scenario.federation.coordinator(1);
     let version = match scenario.federation.act(&coordinator, command.clone()) {
         Accepted::Changed { version } => version,
         other => panic!("{other:?}"),
     };
+
     // Submitting the directive again changes nothing, no matter which signatures it has.
     let all: Vec<Signer> = (0..3).map(|n| scenario.federation.coordinator(n)).collect();
     let again = Command::RecordDirective { directive: signed_by(&first, &all) };
@@ -264,6 +285,7 @@ fn both_forked_exclusions_stay_in_force() {
     let (b, c) = (site_order(&scenario.federation, "site-b"), site_order(&scenario.federation, "site-c"));
     let (first, second) = (directive(&scenario.federation, b, None), directive(&scenario.federation, c, None));
     let hash = |directive: &Directive| verbund_identity::sha256(&directive.to_payload());
+
     // A directive has to wait until the one before it is recorded.
     let d = site_order(&scenario.federation, "site-d");
     let third = directive(&scenario.federation, d, Some((1, hash(&second))));
@@ -271,8 +293,10 @@ fn both_forked_exclusions_stay_in_force() {
     let (refusal, alarm) = scenario.refused_with(&node, command.clone());
     conflict(&refusal, "directive 2 follows");
     assert_eq!(alarm, None, "an honest node may submit directives out of order");
+
     let record_first = record(&scenario.federation, &first);
     scenario.federation.act(&node, record_first);
+
     // This is the second directive with number 1. Both stay in force, and an alarm is raised.
     let command_second = record(&scenario.federation, &second);
     let statement = scenario.federation.statement(&node, command_second);
@@ -281,12 +305,15 @@ fn both_forked_exclusions_stay_in_force() {
     assert!(matches!(applied.outcome, Some(Outcome::Accepted(_))), "{:?}", applied.outcome);
     let at = applied.record.at;
     assert_eq!(applied.alarm, Some(Alarm::ForkedDirectives { at, number: 1 }));
+
     let state = &scenario.federation.state;
     assert!(state.is_excluded_site(&name("site-b")) && state.is_excluded_site(&name("site-c")));
     assert_eq!(state.directive(&hash(&second)).unwrap().value.beside, Some(hash(&first)));
+
     // Directives can follow on both branches, so no exclusion is lost.
     scenario.federation.act(&node, command);
     assert!(scenario.federation.state.is_excluded_site(&name("site-d")));
+
     // A directive is refused if its number does not follow its predecessor's.
     let far = directive(&scenario.federation, third.order.clone(), Some((7, hash(&first))));
     let far = record(&scenario.federation, &far);
@@ -300,6 +327,7 @@ fn entries_of_an_excluded_site_are_refused() {
     open_session(&mut scenario, &node);
     let order = site_order(&scenario.federation, "site-b");
     exclude(&mut scenario, order);
+
     // The excluded node may be the leader and append its own entries. They are refused without an alarm, because an
     // honest leader might not have applied the exclusion yet.
     let replan = Command::Replan { workload: workload("w") };
@@ -309,16 +337,19 @@ fn entries_of_an_excluded_site_are_refused() {
         assert_eq!(refusal, Refusal::KeyRevoked { key: author.id });
         assert_eq!(alarm, None);
     }
+
     // The site's operator may still be an active member, but the site's resources can no longer be changed.
     let chef = scenario.chefs[1].clone();
     let cordon = Command::CordonCluster { name: name("c-site-b"), cordoned: true };
     excluded(&scenario.refused_everywhere(&chef, cordon), "site site-b");
     let update = Command::UpdateSite { site: name("site-b"), land: name("DE-BY") };
     excluded(&scenario.refused_everywhere(&chef, update), "site site-b");
+
     let coordinator = scenario.federation.coordinator(0);
     for command in [Command::SuspendSite { name: name("site-b") }, Command::ResumeSite { name: name("site-b") }] {
         excluded(&scenario.refused_everywhere(&coordinator, command), "site site-b");
     }
+
     // An excluded voter's statement does not count. So these two of three voters are not a majority.
     let command = scenario.verdict(&ended("c-site-b", 1), &[0, 1]);
     let by = scenario.node(0);
@@ -333,19 +364,23 @@ fn excluded_names_and_keys_cannot_return() {
     let open = scenario.federation.invitation("site-x", "c");
     let waiting = scenario.federation.ask("site-y", "c", "DE-BY");
     let asking = scenario.federation.ask("site-b2", "b", "DE-HH");
+
     let order = organisation_order(&scenario.federation, "c");
     exclude(&mut scenario, order);
     assert_eq!(scenario.federation.state.invitation(&open.id).unwrap().value.used, InvitationUse::Revoked);
+
     let coordinator = scenario.federation.coordinator(0);
     scenario.federation.act(&coordinator, Command::Approve { subject: waiting.hash });
     let other = scenario.federation.coordinator(1);
     excluded(&scenario.refused_everywhere(&other, Command::Approve { subject: waiting.hash }), "organisation c");
+
     let invite = |scenario: &mut Scenario, site: &str, organisation: &str, key| Command::Invite {
         key,
         site: name(site),
         organisation: name(organisation),
         expires: scenario.federation.clock + 3_600_000,
     };
+
     // The old names are refused.
     let key = scenario.federation.ring.p256().key;
     let command = invite(&mut scenario, "site-c", "b", key.clone());
@@ -360,11 +395,13 @@ fn excluded_names_and_keys_cannot_return() {
         administrator_key: key.clone(),
     };
     excluded(&scenario.refused_everywhere(&coordinator, command), "organisation c");
+
     // The old keys of a node, a user and an agent are refused under new names.
     for old in [scenario.node(2).key, scenario.chefs[2].key.clone(), scenario.agent("c-site-c").key] {
         let command = invite(&mut scenario, "site-z", "b", old);
         excluded(&scenario.refused_everywhere(&coordinator, command), "key ");
     }
+
     // The old sealing key is refused in a request with a new name.
     let old = scenario.federation.state.site(&name("site-c")).unwrap().value.clone();
     let id = scenario.federation.state.federation().value.id;
@@ -374,6 +411,7 @@ fn excluded_names_and_keys_cannot_return() {
     let with = proofs(&id, &invitation.id, &request, &node, &issuing);
     let command = Command::RequestAdmission { request, proofs: with };
     excluded(&scenario.refused_everywhere(&invitation, command), "key ");
+
     // With a new name and new keys, a site joins like any other.
     let node = scenario.federation.admit(&asking);
     assert_eq!(node, NodeId(4), "node ids must not be reused");
@@ -386,6 +424,7 @@ fn exclusion_covers_sub_organisations_and_offerings() {
     for role in [UserRole::CloudServiceAnbieter, UserRole::Softwarebetreiber] {
         scenario.federation.bind(&chef, "b", "chef", role, &[]);
     }
+
     let offer = |name_of: &str, of: &str| Command::ApplyCatalogueEntry {
         name: name(name_of),
         organisation: name(of),
@@ -396,6 +435,7 @@ fn exclusion_covers_sub_organisations_and_offerings() {
     let ada = scenario.ada();
     scenario.federation.bind(&ada, "kost", "ada", UserRole::CloudServiceAnbieter, &[]);
     scenario.federation.act(&ada, offer("dienst-kost", "kost"));
+
     let below = scenario.federation.ring.p256();
     let sub = Command::CreateSubOrganisation {
         parent: name("b"),
@@ -406,6 +446,7 @@ fn exclusion_covers_sub_organisations_and_offerings() {
         administrator_key: below.key.clone(),
     };
     scenario.federation.act(&chef, sub);
+
     let mut own = requirements();
     own.sites = [name("nord")].into();
     let own = verbund_model::resource::WorkloadSpec {
@@ -422,6 +463,7 @@ fn exclusion_covers_sub_organisations_and_offerings() {
     };
     scenario.federation.act(&chef, command);
     open_session(&mut scenario, &below);
+
     let order = organisation_order(&scenario.federation, "b");
     assert_eq!(order.organisations().len(), 2);
     let told = scenario.federation.state.impact(&order, scenario.federation.clock);
@@ -429,7 +471,9 @@ fn exclusion_covers_sub_organisations_and_offerings() {
     assert_eq!(told.orphaned, [workload("theirs")].into());
     assert_eq!(told.users, ["b.chef".to_owned(), "b-sub.sub".to_owned()].into());
     assert!(told.unnamed.is_empty() && told.strays.is_empty(), "{told:?}");
+
     exclude(&mut scenario, order);
+
     let state = &scenario.federation.state;
     for organisation in ["b", "b-sub"] {
         assert_eq!(state.organisation(&name(organisation)).unwrap().value.standing, Standing::Excluded);
@@ -439,10 +483,12 @@ fn exclusion_covers_sub_organisations_and_offerings() {
         let refusal = scenario.refused_everywhere(author, offer("neu", "b"));
         assert_eq!(refusal, Refusal::KeyRevoked { key: author.id });
     }
+
     let coordinator = scenario.federation.coordinator(0);
     for command in [Command::ResumeOrganisation { name: name("b") }, Command::SuspendOrganisation { name: name("b") }] {
         excluded(&scenario.refused_everywhere(&coordinator, command), "organisation b");
     }
+
     // Its workload keeps running until a coordinator deletes it.
     assert_eq!(scenario.copies("theirs"), [("c-nord".to_owned(), Active, 1)]);
     let delete = Command::DeleteWorkload { name: workload("theirs") };
@@ -495,7 +541,9 @@ fn parallel_workload_moves_with_the_exclusion() {
         let (mut scenario, old, standby) = placed(Mode::Parallel { copies: 1 }, failover);
         let order = site_order(&scenario.federation, site_of(&old));
         let told = scenario.federation.state.impact(&order, scenario.federation.clock);
+
         exclude(&mut scenario, order);
+
         let placement = scenario.placement("w");
         assert_eq!(placement.cause, Cause::Excluded);
         assert_eq!(scenario.active("w")[0].cluster, name(&standby), "the standby must take over");
@@ -507,6 +555,7 @@ fn parallel_workload_moves_with_the_exclusion() {
         );
         let change = &scenario.federation.state.change(&placement.change).unwrap().value;
         assert_eq!(change.description, "moved because a site was excluded");
+
         // The preview had announced exactly this.
         assert_eq!((told.workloads.len(), told.workloads[0].protection), (1, Protection::Parallel));
         let to: BTreeSet<_> = placement.copies.iter().map(|copy| copy.cluster.clone()).collect();
@@ -522,25 +571,30 @@ fn exclusive_workload_moves_after_its_lease_has_ended() {
     let mode = Mode::Exclusive { fence: FenceLevel::Guard };
     let (mut scenario, old, standby) = placed(mode, FailoverAuthority::Ask);
     let order = site_order(&scenario.federation, site_of(&old));
+
     let told = scenario.federation.state.impact(&order, scenario.federation.clock);
     assert_eq!(told.workloads[0].protection, Protection::Time);
     assert_eq!(told.workloads[0].waiting, Some(Waiting::Fence { cluster: name(&old) }));
+
     exclude(&mut scenario, order);
     let lease = scenario.federation.state.lease(&name(&old)).unwrap().value.clone();
     assert!(lease.open, "an exclusion must not shorten a lease");
     assert_eq!(scenario.placement("w").waiting, Some(Waiting::Fence { cluster: name(&old) }));
     assert!(scenario.active("w").is_empty());
     assert!(scenario.copies("w").contains(&(old.clone(), Stopping, 1)));
+
     // Neither the agent's receipt nor the operator's confirmation counts. No new lease is opened there.
     let agent = scenario.agent(&old);
     let receipt = Command::Receipt { cluster: name(&old), workload: workload("w"), epoch: 1 };
     assert!(matches!(scenario.refused_everywhere(&agent, receipt), Refusal::KeyRevoked { .. }));
+
     let others: Vec<usize> = (0..3).filter(|n| ["nord", "site-b", "site-c"][*n] != site_of(&old)).collect();
     let command = scenario.verdict(&ended(&old, 1), &others);
     let by = scenario.node(others[0]);
     scenario.federation.act(&by, command);
     let open = Command::OpenLease { cluster: name(&old), generation: 2, refusal: None };
     excluded(&scenario.refused_everywhere(&by, open), site_of(&old));
+
     // The move is due without a decision by a person, because the threshold of coordinators ordered the exclusion.
     assert!(scenario.federation.state.is_due(&workload("w"), scenario.federation.clock));
     scenario.federation.act(&by, Command::Replan { workload: workload("w") });
@@ -559,6 +613,7 @@ fn fence_level_agent_needs_a_coordinators_confirmation() {
     let order = site_order(&scenario.federation, site_of(&old));
     let told = scenario.federation.state.impact(&order, scenario.federation.clock);
     assert_eq!(told.workloads[0].protection, Protection::Confirmation);
+
     exclude(&mut scenario, order);
     let others: Vec<usize> = (0..3).filter(|n| ["nord", "site-b", "site-c"][*n] != site_of(&old)).collect();
     let command = scenario.verdict(&ended(&old, 1), &others);
@@ -568,12 +623,14 @@ fn fence_level_agent_needs_a_coordinators_confirmation() {
         !scenario.federation.state.is_due(&workload("w"), scenario.federation.clock),
         "the workload must not become due by time alone"
     );
+
     let fence = Command::ConfirmFence { workload: workload("w"), cluster: name(&old), epoch: 1 };
     for chef in scenario.chefs.clone() {
         let refusal = scenario.refused_everywhere(&chef, fence.clone());
         let Refusal::NotAuthorised { needed, .. } = &refusal else { panic!("{refusal:?}") };
         assert_eq!(needed.to_string(), "a coordinator");
     }
+
     let coordinator = scenario.federation.coordinator(1);
     scenario.federation.act(&coordinator, fence);
     assert_eq!(scenario.active("w")[0].cluster, name(&standby));
@@ -631,11 +688,14 @@ fn workloads_leave_a_suspended_site() {
     let coordinator = scenario.federation.coordinator(2);
     let suspend = Command::SuspendSite { name: name(&site) };
     let ada = scenario.ada();
+
     assert!(matches!(scenario.refused_everywhere(&ada, suspend.clone()), Refusal::NotAuthorised { .. }));
+
     scenario.federation.act(&coordinator, suspend.clone());
     assert!(matches!(scenario.federation.act(&coordinator, suspend), Accepted::Unchanged { .. }));
     assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Suspended);
     assert_eq!(voter_plan(&scenario.federation.state).voters.len(), 3, "the suspended site must keep its vote");
+
     // The site's node and agent may still act, but nothing new is placed there.
     let number = ["nord", "site-b", "site-c"].iter().position(|other| *other == site).unwrap();
     let by = scenario.node(number);
@@ -647,15 +707,18 @@ fn workloads_leave_a_suspended_site() {
         Some(Waiting::Fence { cluster: name(&old) }),
         "the move must wait until the old copy has stopped"
     );
+
     assert!(matches!(scenario.receipt("w", &old, 1), Outcome::Accepted(Accepted::Changed { .. })));
     assert_eq!(scenario.active("w")[0].cluster, name(&standby));
     let why = scenario.federation.state.why(&workload("w"), scenario.federation.clock).unwrap();
     let there = why.clusters.iter().find(|cluster| cluster.cluster == name(&old)).unwrap();
     assert!(!there.fits());
+
     let resume = Command::ResumeSite { name: name(&site) };
     scenario.federation.act(&coordinator, resume.clone());
     assert!(matches!(scenario.federation.act(&coordinator, resume), Accepted::Unchanged { .. }));
     assert_eq!(scenario.federation.state.site(&name(&site)).unwrap().value.standing, Standing::Active);
+
     let unknown = Command::SuspendSite { name: name("nirgends") };
     assert!(matches!(scenario.refused_everywhere(&coordinator, unknown), Refusal::NotFound { .. }));
 }

@@ -56,6 +56,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let at = START + 5000;
     let opening =
         |signer: &Signer| signed(signer, say.statement(&signer.id, 1, 0, at, Command::OpenSession {}).to_payload());
+
     let bind = Command::BindRole {
         organisation: name("kost"),
         user: name("ada"),
@@ -80,6 +81,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         administrator_key: Signer::real256(3).key,
     };
     let creation = say.statement(&coordinator.id, 1, 1, at, organisation).to_payload();
+
     let mut envelopes = vec![
         opening(&author),
         opening(&coordinator),
@@ -96,6 +98,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         signed(&author, sealed.to_payload()),
     ];
     envelopes.extend(batch(&author, &[said(4, apply(2)), said(5, apply(3)), said(6, apply(1))]));
+
     let agent = Signer::real256(4);
     let platform = Command::BindRole {
         organisation: name("kost"),
@@ -114,6 +117,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     envelopes.push(signed(&author, said(11, cluster)));
     envelopes.push(opening(&agent));
     envelopes.push(signed(&agent, start.to_payload()));
+
     let entry =
         |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
     let mut entries: Vec<Vec<u8>> = envelopes.iter().zip(1..).map(entry).collect();
@@ -130,6 +134,7 @@ fn admissions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         let signer = &coordinators[who];
         signed(signer, say.statement(&signer.id, 1, sequence, at, command).to_payload())
     };
+
     let asks = |invitation: &Signer, number: u8, site: &str| {
         let root = Ca::root(&format!("root {site}"), Signer::real384(20 + number));
         let issuing = root.below(&format!("issuing {site}"), Signer::real384(30 + number));
@@ -148,6 +153,7 @@ fn admissions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         let command = Command::RequestAdmission { request, proofs };
         signed(invitation, say.statement(&invitation.id, 0, 0, at, command).to_payload())
     };
+
     let keys = [Signer::real256(21), Signer::real256(22)];
     let invite = |key: &Signer, site: &str| Command::Invite {
         key: key.key.clone(),
@@ -158,6 +164,7 @@ fn admissions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (west, ost) = (asks(&keys[0], 1, "west"), asks(&keys[1], 2, "ost"));
     let refuse =
         |request| Command::RefuseAdmission { request, reason: "Fingerabdruck\npasst nicht: „ab“".to_owned() };
+
     let envelopes = [
         by(0, 0, Command::OpenSession {}),
         by(1, 0, Command::OpenSession {}),
@@ -172,6 +179,7 @@ fn admissions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         by(1, 3, Command::Approve { subject: ost.payload_hash() }),
         by(0, 5, refuse(ost.payload_hash())),
     ];
+
     let entry =
         |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
     envelopes.iter().zip(1..).map(entry).collect()
@@ -185,6 +193,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let say = Statements { federation };
     let at = START + 5000;
     let mut envelopes: Vec<Envelope> = Vec::new();
+
     // Each author has one session, and numbers its statements by their place in the log.
     let mut push = |signer: &Signer, command: Command| {
         let sequence = if command == (Command::OpenSession {}) { 0 } else { envelopes.len() as u64 };
@@ -193,6 +202,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         // The membership and the blank entry come before these entries.
         envelopes.len() as u64 + 1
     };
+
     for signer in [&ada, &node] {
         push(signer, Command::OpenSession {});
     }
@@ -206,6 +216,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         fallback: true,
     };
     push(&ada, Command::SetSiteFacts { site: name("nord"), facts });
+
     let observe = |cluster: &str, impairment: &str| Command::Observe {
         cluster: name(cluster),
         observation: observation(true, impairment),
@@ -218,6 +229,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         push(&node, Command::OpenLease { cluster: name(cluster), generation: 1, refusal: None });
     };
     add(&mut push, &agents[0]);
+
     let night = Window { days: [Weekday::Sat].into(), from: "22:00".parse().unwrap(), to: "04:00".parse().unwrap() };
     let wanted = WorkloadSpec {
         rpo: 30,
@@ -226,6 +238,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     };
     push(&ada, apply("w", wanted));
     add(&mut push, &agents[1]);
+
     push(
         &ada,
         Command::SetSiteMaintenance {
@@ -245,6 +258,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
             maintenance: Maintenance { windows: vec![], freezes: vec![freeze] },
         },
     );
+
     let relocate = |emergency: Option<&str>| Command::Relocate {
         workload: name("w"),
         to: name("nord-b"),
@@ -255,8 +269,10 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(&agents[0].1, Command::Receipt { cluster: name("nord-a"), workload: name("w"), epoch: 1 });
     let change = name(&format!("chg-{change}-w"));
     push(&ada, Command::CloseChange { name: change, review: "Der Plan war nicht abgestimmt.".to_owned() });
+
     let incident = push(&agents[1].1, observe("nord-b", "kein Speicher"));
     push(&ada, Command::CloseIncident { name: name(&format!("inc-{incident}-1-w")) });
+
     let (membership, finding) = (MembershipId { term: 3, node: 1, index: 0 }, ended("nord-b", 1));
     let stated = Stated { federation, federation_generation: 0, finding: finding.clone(), membership, node: NodeId(1) };
     let signature = Der(node.sign(&stated.message()));
@@ -264,6 +280,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         &node,
         Command::SubmitVerdict { finding, statements: vec![SignedFinding { node: NodeId(1), membership, signature }] },
     );
+
     let recipient = Recipient { key: Signer::real384(12).key, sealed: Der(vec![7; 145]) };
     let recipients = std::collections::BTreeMap::from([(name("nord"), recipient)]);
     let secret = |secret: &str, revision, same_values| Command::ApplySecret {
@@ -285,6 +302,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (site, workload, secret, to) = (name("nord"), name("w"), name("db"), recipients.clone());
     push(&ada, Command::ResealSecret { site, workload, name: secret, revision: 2, recipients: to });
     push(&ada, Command::DeleteSecret { workload: name("w"), name: name("mail") });
+
     let summary = "Ein Zugang steht offen".to_owned();
     let details =
         Sealed { revision: 1, keys: ["bericht".to_owned()].into(), ciphertext: Der(vec![9; 284]), recipients };
@@ -294,6 +312,7 @@ fn decisions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(&ada, finding("zugang", Some(details)));
     push(&ada, finding("protokoll", None));
     push(&ada, Command::DeleteFinding { name: name("protokoll") });
+
     let entry =
         |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
     envelopes.iter().zip(1..).map(entry).collect()
@@ -309,6 +328,7 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         let signer = &coordinators[who];
         signed(signer, say.statement(&signer.id, 1, sequence, at, command).to_payload())
     };
+
     let invitation = Signer::real256(21);
     let root = Ca::root("root west", Signer::real384(21));
     let issuing = root.below("issuing west", Signer::real384(31));
@@ -332,6 +352,7 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         organisation: name("kost"),
         expires: at + 3_600_000,
     };
+
     let directive = |order, signers: &[Signer]| {
         let directive = Directive {
             v: 1,
@@ -350,6 +371,7 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         let signatures = signers.iter().map(sign).collect();
         Command::RecordDirective { directive: SignedDirective { payload: Der(payload), signatures } }
     };
+
     let west = || Order::ExcludeSite {
         site: name("west"),
         nodes: [NodeId(2)].into(),
@@ -364,6 +386,7 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         reason: "nie dagewesen".to_owned(),
     };
     let nodes = |sequence, command| signed(&node, say.statement(&node.id, 1, sequence, at, command).to_payload());
+
     let envelopes = [
         by(0, 0, Command::OpenSession {}),
         by(1, 0, Command::OpenSession {}),
@@ -381,6 +404,7 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         by(1, 4, directive(ghost, &coordinators)),
         by(1, 5, Command::ResumeSite { name: name("west") }),
     ];
+
     let entry =
         |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
     envelopes.iter().zip(1..).map(entry).collect()
@@ -394,6 +418,7 @@ fn appointments(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (ada, node, root) = (Signer::real256(1), Signer::real256(2), Signer::real384(10));
     let say = Statements { federation };
     let mut entries = Vec::new();
+
     let mut push = |at: u64, session, signer: &Signer, command: Command| {
         let sequence = if command == (Command::OpenSession {}) { 0 } else { entries.len() as u64 };
         let statement = say.statement(&signer.id, session, sequence, at, command);
@@ -411,9 +436,11 @@ fn appointments(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         Command::AppointCoordinators { coordinators: set.clone(), signatures }
     };
     let hash = |set: &CoordinatorSet| sha256(&appointment_binding(&federation, 0, set));
+
     let begun = START + 5000;
     push(begun, 1, &coordinators[0], Command::OpenSession {});
     push(begun, 1, &coordinators[0], Command::ProveCoordinator {});
+
     let late = START + 365 * DAY;
     for signer in [&coordinators[1], &ada, &node] {
         push(late, 1, signer, Command::OpenSession {});
@@ -428,9 +455,11 @@ fn appointments(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(late, 1, &ada, appoint(&first));
     push(late, 1, &ada, appoint(&second));
     push(late, 1, &node, Command::InstallCoordinators { appointment: hash(&second) });
+
     let over = late + 7 * DAY;
     push(over, 2, &node, Command::OpenSession {});
     push(over, 2, &node, Command::InstallCoordinators { appointment: hash(&second) });
+
     let gone = over + (365 + 180) * DAY;
     push(gone, 3, &node, Command::OpenSession {});
     push(gone, 3, &node, Command::RetireCoordinator { key: Signer::real384(50).id });
@@ -445,17 +474,20 @@ fn anchors(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let say = Statements { federation };
     let at = START + 5000;
     let mut envelopes: Vec<Envelope> = Vec::new();
+
     let mut push = |signer: &Signer, command: Command| {
         let sequence = if command == (Command::OpenSession {}) { 0 } else { envelopes.len() as u64 };
         let envelope = signed(signer, say.statement(&signer.id, 1, sequence, at, command).to_payload());
         envelopes.push(envelope.clone());
         envelope.payload_hash()
     };
+
     for signer in [&ada, &node, &coordinators[0], &coordinators[1]] {
         push(signer, Command::OpenSession {});
     }
     let role = UserRole::Plattformbetreiber;
     push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
+
     let old = founders();
     let next = Ca::root("root nord 2", Signer::real384(70));
     let link = old.root.issue(ca_params("root nord 2", Some(1), 2039), next.signer.clone()).der;
@@ -463,6 +495,7 @@ fn anchors(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let action = Action::ReplaceAnchor { site: name("nord"), certificate, voucher };
     let subject = push(&coordinators[0], Command::Propose { action });
     push(&coordinators[1], Command::Approve { subject });
+
     let issuing = next.below("issuing nord 2", Signer::real384(71));
     let binding = authority_binding(&federation, &name("nord"), &issuing.der);
     let prepare =
@@ -477,6 +510,7 @@ fn anchors(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     rotate(AuthorityStep::Taint { key: former });
     rotate(AuthorityStep::Revoke { key: former });
     rotate(AuthorityStep::DropRoot { key: old.root.signer.id });
+
     let entry =
         |(envelope, stamp): (&Envelope, u64)| Entry { stamp: at + stamp, envelope: envelope.to_bytes() }.to_bytes();
     envelopes.iter().zip(1..).map(entry).collect()
@@ -515,6 +549,7 @@ pub fn apply_golden(
     let genesis = founders().genesis(2).to_bytes();
     let mut state = State::from_genesis(&genesis).unwrap();
     let entries = log(state.federation().value.id);
+
     let mut heads = vec![head(&state)];
     let (mut records, mut outcomes) = (Vec::new(), Vec::new());
     let mut apply = |state: &mut State, index, entry: LogEntry<'_>| {
@@ -525,18 +560,21 @@ pub fn apply_golden(
         heads.push(head(state));
         outcomes.push(applied.outcome);
     };
+
     let membership = Membership { configs: vec![[NodeId(1)].into()], learners: [].into() };
     apply(&mut state, 0, LogEntry::Membership { membership: &membership, basis: 0 });
     apply(&mut state, 1, LogEntry::Blank);
     for (bytes, index) in entries.iter().zip(2..) {
         apply(&mut state, index, LogEntry::Command(bytes));
     }
+
     let snapshot: Vec<Vec<u8>> = state.records().collect();
     golden("genesis.hex", &[genesis]);
     golden(&format!("{prefix}entries.hex"), &entries);
     golden(&format!("{prefix}records.hex"), &records);
     golden(&format!("{prefix}heads.hex"), &heads);
     golden(&format!("{prefix}snapshot.hex"), &snapshot);
+
     let mut restore = Restore::new();
     snapshot.iter().for_each(|record| restore.push(record).unwrap());
     assert_eq!(restore.finish().unwrap().head(), state.head());
@@ -633,15 +671,18 @@ fn golden_records_lead_to_the_golden_heads() {
         let text = std::fs::read_to_string(path).unwrap();
         text.lines().map(|line| HEXLOWER.decode(line.as_bytes()).unwrap()).collect()
     };
+
     let (heads, genesis) = (read("heads.hex"), read("genesis.hex"));
     let mut chain = verbund_machine::chain_start(&genesis[0]);
     assert_eq!(heads[0][8..40], chain.0);
+
     let records = read("records.hex");
     assert!(records.len() > 15);
     for (record, head) in records.iter().zip(&heads[1..]) {
         chain = AuditRecord::from_bytes(record).unwrap().chain(&chain);
         assert_eq!(head[8..40], chain.0);
     }
+
     // A changed record leads to another head.
     let mut changed = AuditRecord::from_bytes(&records[4]).unwrap();
     changed.time += 1;

@@ -12,6 +12,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (first, second, ada) = (Signer::real384(1), Signer::real384(2), Signer::real256(1));
     let mut log = WrittenLog::new(federation);
     let mut push = |signer: &Signer, command: Command| log.push(signer, command);
+
     for signer in [&first, &second, &ada] {
         push(signer, Command::OpenSession {});
     }
@@ -22,6 +23,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
             key: Signer::real256(key).key.clone(),
         },
     };
+
     push(&first, appoint("ada", 7));
     for format in 2..=6 {
         let subject = push(&first, Command::Propose { action: Action::SwitchOn { format } });
@@ -32,6 +34,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         push(&second, Command::Approve { subject });
     }
     push(&ada, Command::DeleteUser { organisation: name("kost"), user: name("ben") });
+
     log.entries
 }
 

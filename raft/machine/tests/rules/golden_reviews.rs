@@ -17,19 +17,23 @@ fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (first, second, ada) = (Signer::real384(1), Signer::real384(2), Signer::real256(1));
     let (at, mut log) = (WRITTEN, WrittenLog::new(federation));
     let mut push = |signer: &Signer, command: Command| log.push(signer, command);
+
     for signer in [&first, &second, &ada] {
         push(signer, Command::OpenSession {});
     }
+
     let reject = || Command::ReviewEvidence { name: name("c5"), accepted: false, reason: "unleserlich".to_owned() };
     push(&first, reject());
     for format in [2, 3, 4] {
         let subject = push(&first, Command::Propose { action: Action::SwitchOn { format } });
         push(&second, Command::Approve { subject });
     }
+
     let role = UserRole::Softwarebetreiber;
     push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
     let role = UserRole::Plattformbetreiber;
     push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
+
     let register = |document| Command::ApplyEvidence {
         evidence: Evidence {
             name: name("c5"),
@@ -44,6 +48,7 @@ fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(&first, reject());
     push(&ada, register(2));
     push(&second, Command::ReviewEvidence { name: name("c5"), accepted: true, reason: String::new() });
+
     let apply = Command::ApplyWorkload {
         name: name("w"),
         organisation: name("kost"),
@@ -62,6 +67,7 @@ fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     };
     push(&ada, ask);
     push(&second, Command::ApproveException { name: name("nah") });
+
     let task = |task: &str, done: Option<&str>| Command::Apply {
         resource: WrittenResource::Task(Task {
             name: name(task),
@@ -77,6 +83,7 @@ fn reviews(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(&first, task("wieder-weg", None));
     push(&first, Command::Delete { kind: Kind::Task, name: "wieder-weg".to_owned() });
     push(&first, Command::EndException { name: name("nah"), reason: "fertig".to_owned() });
+
     log.entries
 }
 

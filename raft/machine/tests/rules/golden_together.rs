@@ -17,15 +17,18 @@ fn together(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (ada, chef) = (Signer::real256(1), Signer::real256(3));
     let (at, mut log) = (WRITTEN, WrittenLog::new(federation));
     let mut push = |signer: &Signer, command: Command| log.push(signer, command);
+
     for signer in [&coordinators[0], &coordinators[1], &ada] {
         push(signer, Command::OpenSession {});
     }
+
     let [first, second, third] = &coordinators;
     push(first, Command::WithdrawApproval { proposal: Hash([1; 32]) });
     for format in [2, 3] {
         let subject = push(first, Command::Propose { action: Action::SwitchOn { format } });
         push(second, Command::Approve { subject });
     }
+
     let roles = [OrgRole::Softwarebetreiber, OrgRole::CloudServiceKunde];
     let create = Command::CreateOrganisation {
         name: name("amt"),
@@ -39,6 +42,7 @@ fn together(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(first, Command::SetOrganisationRoles { organisation: name("amt"), roles: roles.into() });
     let (display_name, contact) = (Some("Amt für Digitales".to_owned()), Some("Leitstelle".to_owned()));
     push(&chef, Command::UpdateOrganisation { organisation: name("amt"), display_name, contact });
+
     let bind = |organisation, user, role| Command::BindRole {
         organisation: name(organisation),
         user: name(user),
@@ -56,6 +60,7 @@ fn together(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         emergency: None,
     };
     push(&chef, apply);
+
     let directive = Directive {
         v: 1,
         federation,
@@ -74,20 +79,25 @@ fn together(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         accept_quorum_loss: false,
     };
     let issue = |directive: SignedDirective| Command::Propose { action: Action::IssueDirective { directive } };
+
     // The proposal is withdrawn and then made again.
     for _ in 0..2 {
         let proposal = push(first, issue(signed_by(&directive, std::slice::from_ref(first))));
         push(first, Command::WithdrawApproval { proposal });
     }
+
     let proposal = push(first, issue(signed_by(&directive, std::slice::from_ref(first))));
     let signature = Der(second.sign(&Directive::message(&directive.to_payload())));
     push(second, Command::SignDirective { proposal, signature });
+
     let action = Action::HandOverWorkload { workload: name("w"), organisation: name("kost") };
     let proposal = push(first, Command::Propose { action });
     push(&ada, Command::TakeWorkload { proposal });
     push(second, Command::Approve { subject: proposal });
+
     push(first, Command::DeclareLost { keys: [second.id, third.id].into(), site: None });
     push(second, Command::ProveCoordinator {});
+
     log.entries
 }
 

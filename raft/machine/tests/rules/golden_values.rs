@@ -13,9 +13,11 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     let (first, second, ada) = (Signer::real384(1), Signer::real384(2), Signer::real256(1));
     let (at, mut log) = (WRITTEN, WrittenLog::new(federation));
     let mut push = |signer: &Signer, command: Command| log.push(signer, command);
+
     for signer in [&first, &second, &ada] {
         push(signer, Command::OpenSession {});
     }
+
     let named = || Command::Apply {
         resource: WrittenResource::CoordinatorName(CoordinatorName {
             key: Signer::real384(1).id,
@@ -30,6 +32,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         push(&second, Command::Approve { subject });
     }
     push(&first, named());
+
     let role = UserRole::Softwarebetreiber;
     push(&ada, Command::BindRole { organisation: name("kost"), user: name("ada"), role, sites: [].into() });
     push(
@@ -43,6 +46,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
             emergency: None,
         },
     );
+
     let suspend = |named: &str, until| Command::Apply {
         resource: WrittenResource::Suspension(Suspension {
             name: name(named),
@@ -55,6 +59,7 @@ fn log(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
     push(&first, suspend("alarm", Some(at + 1_000_000)));
     push(&second, Command::Delete { kind: Kind::Suspension, name: "alarm".to_owned() });
     push(&first, suspend("wieder", None));
+
     log.entries
 }
 

@@ -15,6 +15,7 @@ fn scenario() -> (Scenario, Signer) {
     scenario.federation.switch_all_on();
     let chef = scenario.chefs[1].clone();
     scenario.federation.bind(&chef, "b", "chef", UserRole::Softwarebetreiber, &[]);
+
     let mut requirements = requirements();
     requirements.sites = [name("nord")].into();
     let spec = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
@@ -22,12 +23,14 @@ fn scenario() -> (Scenario, Signer) {
     let (organisation, customer, expect, emergency) = (name("b"), None, None, None);
     let apply = Command::ApplyWorkload { name: workload("w"), organisation, customer, spec, expect, emergency };
     scenario.federation.act(&chef, apply);
+
     let secret = set(&scenario, 1, false);
     scenario.federation.act(&chef, secret);
     let open = Command::OpenChange { name: name("immer"), workload: workload("w"), description: "x".to_owned() };
     scenario.federation.act(&chef, open);
     let node = scenario.node(0);
     scenario.federation.act(&node, Command::Replan { workload: workload("w") });
+
     assert_eq!(scenario.copies("w"), [("c-nord".to_owned(), CopyRole::Active, 1)]);
     (scenario, chef)
 }
@@ -68,23 +71,29 @@ fn workload_keeps_running_under_its_new_owner() {
         0,
         "secrets of an excluded owner need no rotation"
     );
+
     let (hash, ada) = (propose(&mut scenario, 0, "kost"), scenario.ada());
     let second = scenario.federation.coordinator(1);
+
     // The new operator may agree before the last coordinator does. Then the last coordinator completes the handover.
     let taken = scenario.federation.act(&ada, Command::TakeWorkload { proposal: hash });
     assert_eq!(taken, Accepted::Waiting { subject: hash, have: 2, need: 3 });
     assert_eq!(owner(&scenario), "b");
+
     scenario.federation.act(&second, Command::Approve { subject: hash });
     assert_eq!(owner(&scenario), "kost");
     assert_eq!(scenario.copies("w"), [("c-nord".to_owned(), CopyRole::Active, 1)], "the workload must keep running");
+
     // The new owner can close the changes that were open.
     scenario.federation.act(&ada, Command::CloseChange { name: name("immer"), review: "gesehen".to_owned() });
+
     // The former owner knows the secrets until their values are replaced.
     let to_rotate = |scenario: &Scenario| scenario.federation.state.secrets_to_rotate().count();
     assert_eq!(to_rotate(&scenario), 1);
     let same = set(&scenario, 2, true);
     scenario.federation.act(&ada, same);
     assert_eq!(to_rotate(&scenario), 1, "sealing the same values again must not end the need for rotation");
+
     let others = set(&scenario, 3, false);
     scenario.federation.act(&ada, others);
     assert_eq!(to_rotate(&scenario), 0);
@@ -98,10 +107,12 @@ fn handover_needs_coordinators_and_the_new_operator() {
     let (first, second, ada) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1), scenario.ada());
     refused(&mut scenario, &first, hand_over("kost"), "belongs to organisation b");
     refused(&mut scenario, &ada, hand_over("kost"), "a coordinator");
+
     let order = organisation_order(&scenario.federation, "b");
     exclude(&mut scenario, order);
     refused(&mut scenario, &first, hand_over("b"), "excluded");
     refused(&mut scenario, &first, hand_over("nirgends"), "does not exist");
+
     let administrator = scenario.federation.ring.p256();
     let create = Command::CreateOrganisation {
         name: name("kundin"),
@@ -112,14 +123,17 @@ fn handover_needs_coordinators_and_the_new_operator() {
     };
     scenario.federation.act(&first, create);
     refused(&mut scenario, &first, hand_over("kundin"), "no role");
+
     let hash = propose(&mut scenario, 0, "kost");
     let take = Command::TakeWorkload { proposal: hash };
+
     // Even all coordinators together cannot hand it over without the new operator's consent.
     for number in [1, 2] {
         let coordinator = scenario.federation.coordinator(number);
         let waiting = scenario.federation.act(&coordinator, Command::Approve { subject: hash });
         assert_eq!(waiting, Accepted::Waiting { subject: hash, have: 2, need: 3 });
     }
+
     // Only that operator can accept it: no coordinator, no other organisation, and no user without the role.
     refused(&mut scenario, &second, take.clone(), "softwarebetreiber");
     let other = scenario.chefs[2].clone();
@@ -131,6 +145,7 @@ fn handover_needs_coordinators_and_the_new_operator() {
     refused(&mut scenario, &reader, take.clone(), "softwarebetreiber");
     assert!(matches!(scenario.refused_everywhere(&chef, take.clone()), Refusal::KeyRevoked { .. }));
     assert_eq!(owner(&scenario), "b");
+
     scenario.federation.act(&ada, take);
     assert_eq!(owner(&scenario), "kost");
 }

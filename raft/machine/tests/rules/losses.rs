@@ -51,18 +51,22 @@ fn two_lost_coordinators_are_replaced_after_37_days() {
     let mut land = land();
     let (last, f) = (land.federation.coordinator(0), &mut land.federation);
     let declare = lost(f, &[1, 2], None);
+
     f.act(&last, declare.clone());
     let at = f.state.time() + LOSS_NOTICE;
     assert_eq!(told(f).len(), 2);
     assert!(told(f).iter().all(|(_, lapses)| *lapses == Some(at)), "both keys must lapse after the notice");
+
     assert!(
         matches!(f.act(&last, declare), Accepted::Unchanged { .. }),
         "a repeated declaration must not restart the notice"
     );
+
     f.wait_until(at - 1000);
     assert_eq!(f.state.living_coordinators(f.clock), 3);
     f.wait_until(at);
     assert_eq!((f.state.living_coordinators(f.clock), told(f).len()), (1, 0));
+
     let new: Vec<Signer> = (0..2).map(|_| f.ring.p384()).collect();
     let keys = vec![last.key.clone(), new[0].key.clone(), new[1].key.clone()];
     appointed(f, &["nord", "ost", "sued"], keys);
@@ -99,6 +103,7 @@ fn coordinator_cannot_replace_the_others_alone() {
     let (greedy, f) = (land.federation.coordinator(0), &mut land.federation);
     let declare = lost(f, &[1, 2], None);
     f.act(&greedy, declare);
+
     // A single coordinator cannot decide, neither before nor after the notice.
     for days in [0, LOSS_NOTICE + 1000] {
         f.wait_until(f.clock + days);
@@ -107,8 +112,10 @@ fn coordinator_cannot_replace_the_others_alone() {
         assert!(matches!(f.act(&greedy, alone), Accepted::Waiting { have: 1, need: 2, .. }));
     }
     assert_eq!(f.state.federation().value.coordinators.keys.len(), 3);
+
     // The coordinator cannot keep others out of an appointment by suspending their organisation either.
     refused(f, &greedy, Command::SuspendOrganisation { name: name("b") }, "nobody suspends");
+
     // One friendly site is not enough. Even if two thirds of the sites agree, the two absent coordinators can stop the
     // appointment with their lapsed keys.
     let friends: Vec<Signer> = (0..2).map(|_| f.ring.p384()).collect();
@@ -119,11 +126,13 @@ fn coordinator_cannot_replace_the_others_alone() {
     assert!(matches!(f.act(&ada, one), Accepted::Waiting { have: 1, need: 3, .. }));
     let more = f.appoint(&["ost", "sued"], &set);
     f.act(&ada, more);
+
     let appointment = f.state.appointments().next().unwrap().value.hash;
     for number in [1, 2] {
         let away = f.coordinator(number);
         f.act(&away, Command::ObjectToAppointment { appointment });
     }
+
     f.wait_until(f.clock + APPOINTMENT_NOTICE + 1000);
     let node = f.founders.node.clone();
     refused(f, &node, Command::InstallCoordinators { appointment }, "notice");

@@ -59,10 +59,12 @@ fn name_must_be_free_and_in_a_zone_of_the_organisation() {
         (named(&["x.dvc.example"], 61), "ttl"),
         (named(&many, 2), "spec.names"),
     ];
+
     for (wanted, said) in cases {
         let refusal = scenario.refused_everywhere(&scenario.ada(), apply("v", wanted)).to_string();
         assert!(refusal.contains(said), "{refusal}");
     }
+
     scenario.federation.act(&scenario.ada(), apply("v", named(&many[..8], 60)));
 }
 

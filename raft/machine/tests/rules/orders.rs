@@ -22,6 +22,7 @@ fn reaching(state: State) -> Market {
         State::Providing => market.begin(&[]),
         _ => market.activate(&[]),
     }
+
     let steps = match state {
         State::Refused => vec![Step::Refuse { reason }],
         State::Failed => vec![Step::Fail { reason }],
@@ -36,6 +37,7 @@ fn reaching(state: State) -> Market {
         }
         market.step(step);
     }
+
     assert_eq!(market.state(), state);
     market
 }
@@ -46,6 +48,7 @@ fn each_step_is_refused_outside_its_states() {
     for state in State::ALL {
         let (mut market, reason) = (reaching(*state), || "nein".to_owned());
         let access = market.sealed(&["kost", "b"]);
+
         for (step, possible) in [
             (market.changing("17.1", "s"), &[Active][..]),
             (Step::ReleaseData {}, &[Retained]),

@@ -54,19 +54,24 @@ fn organisation_sets_its_name_and_contact() {
     let mut scenario = scenario();
     let chef = small(&mut scenario);
     let line = "Leitstelle, cloud@amt.example, 030 1234";
+
     scenario.federation.act(&chef, update("amt", Some("Amt für Digitales"), Some(line)));
     let state = &scenario.federation.state;
     assert_eq!(state.organisation(&name("amt")).unwrap().value.display_name, "Amt für Digitales");
     assert_eq!(state.contact(&name("amt")).unwrap().value.contact, line);
+
     let again = scenario.federation.act(&chef, update("amt", Some("Amt für Digitales"), Some(line)));
     assert!(matches!(again, Accepted::Unchanged { .. }), "{again:?}");
+
     scenario.federation.act(&chef, update("amt", None, Some("")));
     assert!(scenario.federation.state.contact(&name("amt")).is_none());
+
     // Nobody else can change the roles, not even the coordinator who created the organisation.
     let (ada, coordinator) = (scenario.ada(), scenario.federation.coordinator(0));
     for other in [ada, coordinator] {
         refused(&mut scenario, &other, update("amt", Some("x"), None), "in organisation amt");
     }
+
     for (title, contact) in [(Some(" "), None), (None, Some("a\nb")), (Some("a\u{7}"), None)] {
         let refusal = scenario.refused_everywhere(&chef, update("amt", title, contact));
         assert!(matches!(refusal, Refusal::Invalid { .. }), "{refusal:?}");
@@ -79,11 +84,13 @@ fn only_coordinators_change_organisation_roles() {
     let (chef, coordinator) = (small(&mut scenario), scenario.federation.coordinator(1));
     let bind = |role| Command::BindRole { organisation: name("amt"), user: name("chef"), role, sites: [].into() };
     refused(&mut scenario, &chef, bind(UserRole::Softwarebetreiber), "no role that lets it give");
+
     let more = roles("amt", &[CloudServiceKunde, Koordinierungsstelle, Softwarebetreiber]);
     refused(&mut scenario, &chef, more.clone(), "a coordinator");
     scenario.federation.act(&coordinator, more.clone());
     assert!(matches!(scenario.federation.act(&coordinator, more), Accepted::Unchanged { .. }));
     scenario.federation.act(&chef, bind(UserRole::Softwarebetreiber));
+
     // An organisation keeps a role as long as a user's role depends on it.
     let fewer = roles("amt", &[CloudServiceKunde]);
     refused(&mut scenario, &coordinator, fewer.clone(), "user amt.chef has the role softwarebetreiber");
@@ -92,6 +99,7 @@ fn only_coordinators_change_organisation_roles() {
     scenario.federation.act(&chef, unbind);
     scenario.federation.act(&coordinator, fewer);
     assert_eq!(found(&scenario, "amt"), [CloudServiceKunde].into());
+
     refused(&mut scenario, &coordinator, roles("amt", &[]), "at least one role");
     refused(&mut scenario, &coordinator, roles("nirgends", &[CloudServiceKunde]), "does not exist");
 }
@@ -128,11 +136,13 @@ fn sub_organisation_gets_only_roles_of_its_parent() {
         administrator_key: below.key.clone(),
     };
     scenario.federation.act(&chef, create);
+
     refused(&mut scenario, &chef, roles("eigenbetrieb", &[Softwarebetreiber]), "only roles that it has itself");
     let both = roles("eigenbetrieb", &[CloudServiceKunde, Koordinierungsstelle]);
     for other in [below, coordinator.clone()] {
         refused(&mut scenario, &other, both.clone(), "in organisation amt");
     }
+
     scenario.federation.act(&chef, both);
     refused(&mut scenario, &coordinator, roles("amt", &[CloudServiceKunde]), "organisation eigenbetrieb below it");
 }

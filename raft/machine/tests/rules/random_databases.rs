@@ -82,6 +82,7 @@ impl World {
         let log = self.scene.log();
         let copy = self.scene.scenario.placement("w").copies.into_iter().find(|copy| copy.cluster == *cluster);
         let (role, is_primary) = (copy.as_ref().map(|copy| copy.role), log.primary == *cluster);
+
         let site = self.sites.get_mut(cluster).unwrap();
         (site.seen, site.copy) = (Some(log.clone()), copy.clone());
         self.promotions += usize::from(role == Some(CopyRole::Active) && !site.writable);
@@ -89,6 +90,7 @@ impl World {
         if !is_primary && log.serving && log.complete_until(cluster).is_none() && !site.connected {
             site.rows.clear();
         }
+
         let epoch = copy.map_or(0, |copy| copy.epoch);
         let report = match role {
             Some(CopyRole::Active) if !log.serving => DatabaseReport::Serving { epoch },
@@ -119,6 +121,7 @@ impl World {
         let lease = self.scene.scenario.federation.state.lease(&cluster).unwrap().value.clone();
         let is_whole = self.sites.keys().all(|one| !self.is_lost(one));
         let site = self.sites.get_mut(&cluster).unwrap();
+
         match random.below(20) {
             0..=7 if !is_lost => self.reconcile(&cluster),
             0..=2 if lease.open => self.scene.scenario.find(&ended(cluster.as_str(), lease.generation)),
@@ -147,6 +150,7 @@ impl World {
             }
             _ => {}
         }
+
         if self.scene.scenario.federation.state.is_due(&name("w"), self.scene.scenario.federation.clock) {
             self.scene.scenario.federation.act(&node, Command::Replan { workload: name("w") });
         }

@@ -80,6 +80,7 @@ impl World {
         let first = if number.is_multiple_of(10) { Signer::real384(2) } else { ring.p384() };
         let (root, issuing) = (ring.p384(), ring.p384());
         let root_ca = Ca::root("root nord", root.clone());
+
         let founders = Founders {
             coordinators: vec![first.clone(), ring.p384(), ring.p384()],
             administrator: administrator.clone(),
@@ -88,11 +89,13 @@ impl World {
             root: root_ca,
             sealing: ring.p384(),
         };
+
         let genesis = Genesis { format: run.format, ..founders.genesis(2) };
         let state = State::from_genesis(&genesis.to_bytes()).unwrap();
         let mut signers = founders.coordinators.clone();
         signers.extend([administrator.clone(), founders.node.clone(), founders.sealing.clone()]);
         let greedy = founders.node.id;
+
         Self {
             number,
             mirror: resources(&state),
@@ -110,6 +113,7 @@ impl World {
         self.membership(Membership { configs: vec![[NodeId(1)].into()], learners: BTreeSet::new() }, 0);
         self.apply(at(1), LogEntry::Blank);
         self.index = 1;
+
         for case in 0..cases {
             if case == cases / 2 {
                 self.replicas.push(restored(&self.state));
@@ -122,6 +126,7 @@ impl World {
             }
             self.step(counts);
         }
+
         self.check_state();
         for replica in &self.replicas {
             assert_eq!(replica.head(), self.state.head());
@@ -135,6 +140,7 @@ impl World {
         self.index += 1;
         let repeated = Entry::from_bytes(&step.bytes).is_ok_and(|entry| !self.envelopes.insert(entry.envelope));
         let applied = self.apply(at(self.index), LogEntry::Command(&step.bytes));
+
         let place = format!("federation {}, index {}, {:?}", self.number, self.index, step.statement);
         let outcome = applied.outcome.as_ref().unwrap();
         if let Some(fault) = step.fault {
@@ -142,6 +148,7 @@ impl World {
         }
         self.check_events(&applied, &place);
         assert_eq!(applied.alarm, self.expected_alarm(&step, outcome, repeated), "{place}");
+
         counts.add_outcome(&step.statement.command, outcome);
         if repeated {
             counts.add("statements", "repeated");
@@ -168,6 +175,7 @@ impl World {
             Command::RecordDirective { directive } => Some(Directive::from_payload(&directive.payload.0).unwrap()),
             _ => None,
         };
+
         let reason = match outcome {
             Outcome::Refused(refusal) => refusal.clone(),
             Outcome::Accepted(Accepted::Changed { version }) if *version == self.index => {
@@ -177,6 +185,7 @@ impl World {
             }
             Outcome::Accepted(_) => return None,
         };
+
         let author = self.state.key(&step.statement.key).map(|key| &key.value.owner);
         match (&reason, author) {
             (
@@ -270,12 +279,14 @@ impl World {
         let state = &self.state;
         let plan = voter_plan(state);
         assert_eq!(state.voter_target(self.index), Some(&plan.voters), "{place}");
+
         let all: Vec<&Site> = state.active_nodes().map(|(_, site)| &site.value).collect();
         let voting: Vec<&Site> = plan.voters.iter().map(|node| &state.active_node(node).unwrap().1.value).collect();
         let organisations =
             |sites: &[&Site]| sites.iter().map(|site| &site.organisation).collect::<BTreeSet<_>>().len();
         assert_eq!(organisations(&voting), voting.len(), "{place}: two voters of one organisation");
         assert_eq!(voting.len(), [0, 1, 1, 3, 3, 5][organisations(&all).min(5)], "{place}");
+
         let lands = |sites: &[&Site]| sites.iter().map(|site| site.land).collect::<BTreeSet<_>>().len();
         let acts = |site: &&&Site| {
             let organisation = &state.organisation(&site.organisation).unwrap().value;

@@ -14,12 +14,14 @@ fn told(format: bool) -> (String, Vec<String>) {
     if format {
         scenario.federation.switch_all_on();
     }
+
     let (ada, agent) = (scenario.ada(), scenario.agent("c-nord"));
     let mut wanted = spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None);
     wanted.requirements.sites = [name("nord")].into();
     scenario.federation.act(&ada, apply("p", wanted.clone()));
     wanted.requirements.sites = [].into();
     scenario.federation.act(&ada, apply("p", wanted));
+
     for impairment in ["the disk is full", ""] {
         let observation = observation(false, impairment);
         scenario.federation.act(&agent, Command::Observe { cluster: name("c-nord"), observation });
@@ -29,6 +31,7 @@ fn told(format: bool) -> (String, Vec<String>) {
     if scenario.active("p")[0].cluster != to {
         scenario.federation.act(&ada, Command::Relocate { workload: workload("p"), to, emergency });
     }
+
     assert_eq!(restored(&scenario.federation.state).head(), scenario.federation.state.head());
     let held: Vec<String> =
         scenario.federation.state.records().map(|row| String::from_utf8_lossy(&row).into_owned()).collect();
@@ -63,6 +66,7 @@ fn adding_a_standby_is_not_an_emergency() {
         if format {
             scenario.federation.switch_all_on();
         }
+
         let (ada, node) = (scenario.ada(), scenario.node(1));
         for cluster in ["c-site-b", "c-site-c"] {
             let chef = scenario.chefs[if cluster == "c-site-b" { 1 } else { 2 }].clone();
@@ -73,13 +77,16 @@ fn adding_a_standby_is_not_an_emergency() {
             .federation
             .act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, standby)));
         let (before, chef) = (scenario.copies("p"), scenario.chefs[1].clone());
+
         assert_eq!(before.len(), 1, "{before:?}");
         scenario.federation.act(&chef, Command::CordonCluster { name: name("c-site-b"), cordoned: false });
         scenario.federation.act(&node, Command::Replan { workload: workload("p") });
         assert_eq!(scenario.copies("p").len(), 2);
+
         let changes = scenario.federation.state.changes();
         changes.map(|change| (change.value.kind, change.value.closed)).collect::<Vec<_>>()
     };
+
     assert_eq!(kinds(true), [(ChangeKind::Normal, true); 2]);
     assert!(kinds(false).contains(&(ChangeKind::Emergency, false)));
 }
@@ -98,16 +105,19 @@ fn reported_incidents_are_closed_only_by_people() {
         reason: "{\"siteLost\":{\"site\":\"nord\"}}".to_owned(),
         customer: customer.map(name),
     };
+
     let refusal = scenario.refused_everywhere(&other, report("langsam", None)).to_string();
     assert!(refusal.contains("softwarebetreiber"), "{refusal}");
     let refusal = scenario.refused_everywhere(&ada, report("langsam", Some("kost"))).to_string();
     assert!(refusal.contains("is not the customer"), "{refusal}");
     let refusal = scenario.refused_everywhere(&ada, report("inc-7", None)).to_string();
     assert!(refusal.contains("names that are given"), "{refusal}");
+
     scenario.federation.act(&ada, report("langsam", None));
     // A person's report is never parsed as a reason of the federation, even if it looks like one.
     let read = scenario.federation.state.get(Kind::Incident, "langsam").unwrap();
     assert_eq!(read.spec["reason"], "{\"siteLost\":{\"site\":\"nord\"}}");
+
     // Once the cluster is well again, the agent's incident is resolved, but the person's stays open.
     for ready in [false, true] {
         scenario
@@ -116,6 +126,7 @@ fn reported_incidents_are_closed_only_by_people() {
     }
     let open = |scenario: &Scenario| scenario.federation.state.incidents().filter(|held| !held.value.resolved).count();
     assert_eq!((open(&scenario), scenario.federation.state.incidents().count()), (1, 2));
+
     scenario.federation.act(&ada, Command::CloseIncident { name: name("langsam") });
     assert_eq!(open(&scenario), 0);
 }

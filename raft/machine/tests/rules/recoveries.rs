@@ -147,6 +147,7 @@ fn statement_of_an_ended_generation_raises_no_alarm() {
     let mut scenario = Scenario::new();
     recover_alone(&mut scenario);
     let ada = scenario.ada();
+
     // Control: no honest leader appends a statement of a generation that has not begun.
     for (generation, alarms) in [(0, false), (2, true)] {
         let mut opening = scenario.federation.statements().statement(
@@ -159,6 +160,7 @@ fn statement_of_an_ended_generation_raises_no_alarm() {
         opening.generation = generation;
         let applied =
             scenario.federation.apply_bytes(&entry(scenario.federation.clock, &signed(&ada, opening.to_payload())));
+
         assert_eq!(applied.outcome, Some(Outcome::Refused(Refusal::WrongGeneration { found: generation, current: 1 })));
         assert_eq!(applied.alarm.is_some(), alarms, "{generation}");
     }
@@ -222,6 +224,7 @@ fn other_nodes_return_with_new_ids() {
     let mut scenario = Scenario::new();
     let signed_order = ordered(&scenario, recovery(&scenario, 2, &[0, 1]));
     found(&mut scenario, &signed_order, &alone(FOUNDER));
+
     // The site's issuing CA signs for a new key, as for every replaced node.
     let (ada, key, issuing) =
         (scenario.ada(), scenario.federation.ring.p256(), scenario.federation.founders.issuing.signer.clone());
@@ -236,12 +239,14 @@ fn other_nodes_return_with_new_ids() {
         node_proof: Der(key.sign(&binding)),
     };
     assert_eq!(key.key.algorithm(), Algorithm::P256);
+
     let say = |scenario: &Scenario, sequence, command| {
         let mut statement =
             scenario.federation.statements().statement(&ada.id, 9, sequence, scenario.federation.clock, command);
         statement.generation = 1;
         signed(&ada, statement.to_payload())
     };
+
     let opening = say(&scenario, 0, Command::OpenSession {});
     scenario.federation.apply(&opening);
     let adding = say(&scenario, 1, add);
@@ -256,6 +261,7 @@ fn recovery_fits_only_one_position_of_one_log() {
         scenario.federation.state.check_founding(&signed_order, &scenario.federation.verifier).is_ok(),
         "control: the recovery is valid"
     );
+
     // One entry later, the directive no longer fits, even if that entry changes nothing.
     let mut later = scenario.federation.state.clone();
     later.apply(
@@ -265,11 +271,13 @@ fn recovery_fits_only_one_position_of_one_log() {
     );
     let refused = later.check_founding(&signed_order, &scenario.federation.verifier).unwrap_err();
     assert!(matches!(refused, RecoveryError::OtherLog { .. }), "{refused}");
+
     // It does not fit a log with the same end and another history either.
     let mut other = recovery(&scenario, 2, &[0, 1]);
     other.ends[0].end.chain.0[0] ^= 1;
     other.ends[0].signature = Der(scenario.node(2).sign(&log_end_message(&other.ends[0].end)));
     assert!(matches!(refusal(&scenario, other), RecoveryError::OtherLog { .. }));
+
     // Once the recovery is carried out, no other recovery of the old generation can follow.
     found(&mut scenario, &signed_order, &alone(FOUNDER));
     let again = scenario.federation.state.check_founding(&signed_order, &scenario.federation.verifier).unwrap_err();
@@ -292,9 +300,11 @@ fn refused_recovery_changes_nothing_and_raises_an_alarm() {
         (good.clone(), alone(NodeId::mint(1, 2))),
         (good, with_learner),
     ];
+
     for (signed_order, members) in tries {
         let mut scenario = Scenario::new();
         let before = scenario.federation.state.clone();
+
         let applied = found(&mut scenario, &signed_order, &members);
         assert!(matches!(applied.outcome, Some(Outcome::Refused(Refusal::BadDirective { .. }))), "{applied:?}");
         assert!(matches!(applied.alarm, Some(Alarm::UnauthorisedEntry { .. })));
@@ -332,12 +342,14 @@ fn only_active_members_can_sign_a_log_end() {
     let mut scenario = Scenario::new();
     let good = recovery(&scenario, 2, &[0, 1]);
     let with = |signed: SignedLogEnd| Recovery { ends: vec![good.ends[0].clone(), signed], ..good.clone() };
+
     // Node 2's log end, signed by node 1.
     let mut forged = end(&scenario, 1);
     forged.signature = Der(scenario.node(0).sign(&log_end_message(&forged.end)));
     let absent_one = |recovery: Recovery| Recovery { absent: recovery.absent[..1].to_vec(), ..recovery };
     let refused = refusal(&scenario, absent_one(with(forged)));
     assert_eq!(refused, RecoveryError::NotSigned { node: NodeId(2) });
+
     // The log end of an unknown node, and one that names the wrong site.
     let mut stranger = end(&scenario, 1);
     stranger.end.node = NodeId(9);
@@ -345,6 +357,7 @@ fn only_active_members_can_sign_a_log_end() {
     let mut elsewhere = end(&scenario, 1);
     elsewhere.end.site = name("nord");
     assert!(matches!(refusal(&scenario, absent_one(with(elsewhere))), RecoveryError::NoMember { .. }));
+
     // An excluded node's answer never counts, however long its log is.
     let order = scenario.federation.state.exclude_site_order(&name("site-b"), "r").unwrap();
     let exclusion = directive(&scenario.federation, order, None);
@@ -363,13 +376,16 @@ fn exclusion_can_be_recorded_after_the_recovery() {
     let order = scenario.federation.state.exclude_site_order(&name("site-b"), "r").unwrap();
     let exclusion = directive(&scenario.federation, order, None);
     let exclusion = signed_by(&exclusion, &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)]);
+
     // The quorum was lost before the exclusion was recorded, so the recovery has the next number.
     let after = Some((1, Directive::hash_of(&exclusion)));
     let order = Order::Recover(recovery(&scenario, 2, &[0, 1]));
     let second = directive(&scenario.federation, order, after);
     let second = signed_by(&second, &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)]);
+
     let applied = found(&mut scenario, &second, &alone(FOUNDER));
     assert!(matches!(applied.outcome, Some(Outcome::Accepted(_))) && applied.alarm.is_none(), "{applied:?}");
+
     let founder = scenario.node(2);
     let say = |scenario: &Scenario, sequence, command| {
         let mut statement =
@@ -379,6 +395,7 @@ fn exclusion_can_be_recorded_after_the_recovery() {
     };
     let opening = say(&scenario, 0, Command::OpenSession {});
     scenario.federation.apply(&opening);
+
     let recording = say(&scenario, 1, Command::RecordDirective { directive: exclusion });
     let outcome = scenario.federation.apply(&recording);
     assert!(matches!(outcome, Outcome::Accepted(_)), "{outcome:?}");
@@ -398,6 +415,7 @@ fn recovery_bytes_are_unchanged() {
     );
     let last = LogId { term: 3, node: 1, index: 1 };
     state.apply(last, LogEntry::Blank, &PureVerifier);
+
     let (federation, head) = (state.federation().value.clone(), state.head());
     let end = LogEnd {
         federation: federation.id,
@@ -413,6 +431,7 @@ fn recovery_bytes_are_unchanged() {
     };
     let signature = Der(founders.node.sign(&log_end_message(&end)));
     let absent = AbsentNode { node: lost, site: name("west"), absence: Absence::ForkRiskAccepted, seen: Some(4) };
+
     let directive = Directive {
         v: 1,
         federation: federation.id,
@@ -430,10 +449,12 @@ fn recovery_bytes_are_unchanged() {
         accept_quorum_loss: true,
     };
     let ordered = signed_by(&directive, &founders.coordinators[..2]);
+
     let at = LogId { term: 4, node: FOUNDER.0, index: 2 };
     let entry = LogEntry::Founding { membership: &alone(FOUNDER), directive: &ordered };
     let applied = state.apply(at, entry, &PureVerifier);
     assert!(matches!(applied.outcome, Some(Outcome::Accepted(_))), "{applied:?}");
+
     let head = state.head();
     let head = [head.index.to_be_bytes().as_slice(), &head.chain.0, &head.state.0].concat();
     golden("recovery-record.hex", &[applied.record.to_bytes()]);

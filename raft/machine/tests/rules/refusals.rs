@@ -53,24 +53,30 @@ fn unreadable_entries_are_refused() {
     let good = federation.statement(&author, harmless());
     let envelope = signed(&author, good.to_payload());
     let bytes = entry(federation.clock, &envelope);
+
     let version = "the log entry has a version that is not known";
     assert_eq!(unauthorised(&mut federation, &[]), malformed(version));
     assert_eq!(unauthorised(&mut federation, &[2, 1, 1]), malformed(version));
+
     let form = "the log entry is not one stamp and one envelope";
     assert_eq!(unauthorised(&mut federation, &bytes[..bytes.len() - 1]), malformed(form));
     assert_eq!(unauthorised(&mut federation, &[bytes.clone(), vec![0]].concat()), malformed(form));
+
     let large = |what: &str, found, limit| Refusal::TooLarge { what: Phrase::Text(what.to_owned()), found, limit };
     let found = MAX_ENTRY as u64 + 1;
     let refusal = unauthorised(&mut federation, &vec![1; MAX_ENTRY + 1]);
     assert_eq!(refusal, large("the log entry", found, MAX_ENTRY as u64));
+
     let raw = verbund_machine::Entry { stamp: 0, envelope: vec![7; MAX_ENVELOPE + 1] }.to_bytes();
     let refusal = unauthorised(&mut federation, &raw);
     assert_eq!(refusal, large("the envelope", MAX_ENVELOPE as u64 + 1, MAX_ENVELOPE as u64));
     let raw = verbund_machine::Entry { stamp: 0, envelope: vec![7; 40] }.to_bytes();
     assert_eq!(unauthorised(&mut federation, &raw), malformed("the bytes are not one envelope"));
+
     let long = entry(federation.clock, &signed(&author, vec![b' '; MAX_PAYLOAD + 1]));
     let refusal = unauthorised(&mut federation, &long);
     assert_eq!(refusal, large("the statement", MAX_PAYLOAD as u64 + 1, MAX_PAYLOAD as u64));
+
     // Control: the unchanged bytes can be read, and only the command is refused.
     assert!(matches!(federation.apply_bytes(&bytes).outcome, Some(Outcome::Refused(Refusal::NotFound { .. }))));
 }
@@ -93,11 +99,13 @@ fn statements_of_another_schema_are_refused() {
         text.replacen("{\"name\":\"nichts\"}", "{\"name\":\"nichts\",\"name\":\"nichts\"}", 1),
         String::new(),
     ];
+
     for payload in broken {
         assert_ne!(payload, text);
         let bytes = entry(federation.clock, &signed(&author, payload.clone().into_bytes()));
         assert_eq!(unauthorised(&mut federation, &bytes), malformed(schema), "{payload}");
     }
+
     let twice = Command::ApplyCatalogueEntry {
         name: name("d"),
         organisation: name("amt"),
@@ -109,10 +117,12 @@ fn statements_of_another_schema_are_refused() {
     assert_ne!(payload, text);
     let bytes = entry(federation.clock, &signed(&author, payload.into_bytes()));
     assert_eq!(unauthorised(&mut federation, &bytes), malformed(schema), "a document with a key twice");
+
     let payload = text.replacen("\"v\":1", "\"v\":2", 1);
     let bytes = entry(federation.clock, &signed(&author, payload.into_bytes()));
     let version = "the statement's schema has a version that is not known";
     assert_eq!(unauthorised(&mut federation, &bytes), malformed(version));
+
     let mut other = signed(&author, text.clone().into_bytes());
     other.key = federation.founders.node.id;
     let bytes = entry(federation.clock, &other);
@@ -204,6 +214,7 @@ fn verifier_cannot_accept_a_malformed_signature() {
             true
         }
     }
+
     let (mut federation, author) = federation();
     let good = federation.statement(&author, harmless());
     let envelope = signed(&author, good.to_payload());
@@ -212,6 +223,7 @@ fn verifier_cannot_accept_a_malformed_signature() {
     };
     let (r, s) = p256::ecdsa::Signature::from_slice(&signature).unwrap().split_scalars();
     let high = p256::ecdsa::Signature::from_scalars(r, -s).unwrap().to_bytes().to_vec();
+
     let mut outcome = |signature: Vec<u8>| {
         let changed = Envelope { authentication: Authentication::Direct { signature }, ..envelope.clone() };
         let bytes = entry(federation.clock, &changed);
@@ -219,6 +231,7 @@ fn verifier_cannot_accept_a_malformed_signature() {
         let at = crate::support::build::at(federation.index);
         federation.state.apply(at, verbund_machine::LogEntry::Command(&bytes), &Gullible).outcome.unwrap()
     };
+
     let longer = [signature.clone(), vec![0]].concat();
     for wrong in [high, longer, signature[..63].to_vec(), vec![0; 64], vec![0xff; 64]] {
         assert_eq!(outcome(wrong), Outcome::Refused(Refusal::BadSignature { key: author.id }));
@@ -260,6 +273,7 @@ fn authors_without_the_needed_role_are_refused() {
     let key = federation.ring.p256().key;
     let user = name("chef");
     let in_amt = "a user with the role administrator in organisation amt";
+
     let cases: Vec<(&Signer, Command, &str)> = vec![
         (&author, organisation("neu", &key), "a coordinator"),
         (&node, Command::SuspendOrganisation { name: name("amt") }, "a coordinator"),
@@ -276,12 +290,14 @@ fn authors_without_the_needed_role_are_refused() {
         (&coordinator, Command::RemoveNode { node: NodeId(9) }, "a user with the role plattformbetreiber"),
         (&coordinator, harmless(), "a user with the role cloud-service-anbieter"),
     ];
+
     for (who, command, wanted) in cases {
         match federation.refused(who, command.clone()) {
             Refusal::NotAuthorised { needed, .. } => assert_eq!(needed.to_string(), wanted, "{command:?}"),
             other => panic!("{command:?}: {other:?}"),
         }
     }
+
     let refusal = federation.refused(&author, Command::SuspendOrganisation { name: name("kost") });
     assert_eq!(refusal.to_string(), "user amt.chef may not do this: a coordinator may");
 }
@@ -295,15 +311,19 @@ fn role_counts_only_where_it_was_given() {
     let (organisation, user) = (name("amt"), name("eva"));
     federation.act(&author, Command::CreateUser { organisation, user, key: eva.key.clone() });
     let move_to = |site: &str, land: &str| Command::UpdateSite { site: name(site), land: name(land) };
+
     assert!(matches!(federation.refused(&eva, move_to("west", "DE-HE")), Refusal::NotAuthorised { .. }));
+
     federation.bind(&author, "amt", "eva", UserRole::Plattformbetreiber, &["west"]);
     federation.act(&eva, move_to("west", "DE-HE"));
     assert!(matches!(federation.refused(&eva, move_to("ost", "DE-HE")), Refusal::NotAuthorised { .. }));
     federation.bind(&author, "amt", "eva", UserRole::Plattformbetreiber, &[]);
     federation.act(&eva, move_to("ost", "DE-HE"));
+
     let (organisation, user) = (name("amt"), name("eva"));
     federation.act(&author, Command::UnbindRole { organisation, user, role: UserRole::Plattformbetreiber });
     assert!(matches!(federation.refused(&eva, move_to("west", "DE-BY")), Refusal::NotAuthorised { .. }));
+
     // A role that is limited to sites does not count for the organisation as a whole.
     federation.bind(&author, "amt", "eva", UserRole::CloudServiceAnbieter, &["west"]);
     let apply = Command::ApplyCatalogueEntry {
@@ -320,6 +340,7 @@ fn user_roles_depend_on_the_organisations_roles() {
     let (mut federation, _) = federation();
     use OrgRole as O;
     use UserRole as U;
+
     let all = [
         U::Administrator,
         U::Plattformbetreiber,
@@ -339,6 +360,7 @@ fn user_roles_depend_on_the_organisations_roles() {
         (O::Softwarelieferant, &[]),
         (O::Architekturboard, &[]),
     ];
+
     for (number, (role, may)) in table.into_iter().enumerate() {
         let administrator = federation.ring.p256();
         let mut create = organisation(&format!("org-{number}"), &administrator.key);
@@ -346,6 +368,7 @@ fn user_roles_depend_on_the_organisations_roles() {
             *roles = [role].into();
         }
         federation.act(&federation.coordinator(0), create);
+
         for user_role in all {
             let bind = Command::BindRole {
                 organisation: name(&format!("org-{number}")),
@@ -372,6 +395,7 @@ fn refusal_names_the_invalid_field() {
         point[64] ^= 1;
         PublicKey::from_point(Algorithm::P256, point).unwrap()
     };
+
     let add = |key: PublicKey| Command::AddUserKey { organisation: name("amt"), user: name("chef"), key };
     let bind =
         |role, at: &[&str]| Command::BindRole { organisation: name("amt"), user: name("chef"), role, sites: sites(at) };
@@ -388,6 +412,7 @@ fn refusal_names_the_invalid_field() {
     }
     let now = federation.clock;
     let bad_address = verbund_model::resource::Address { network: "default".into(), host: "a b".into(), port: 1 };
+
     let cases: Vec<(&Signer, Command, &str)> = vec![
         (&author, add(k384.clone()), "key"),
         (&author, add(off_curve), "key"),
@@ -404,15 +429,18 @@ fn refusal_names_the_invalid_field() {
         (&coordinator, coordinators(vec![k256.clone()], 1), "action.setCoordinators.keys"),
         (&author, Command::UpdateNode { node: NodeId(2), addresses: vec![bad_address] }, "addresses"),
     ];
+
     for (who, command, wanted) in cases {
         match federation.refused(who, command.clone()) {
             Refusal::Invalid { field, .. } => assert_eq!(field, wanted, "{command:?}"),
             other => panic!("{command:?}: {other:?}"),
         }
     }
+
     let mut opening = federation.statements().statement(&author.id, 9, 3, now, Command::OpenSession {});
     let refused = federation.send(&author, opening.clone());
     assert!(matches!(refused, Outcome::Refused(Refusal::Invalid { field, .. }) if field == "sequence"));
+
     opening.sequence = 0;
     opening.precondition = Some(verbund_identity::Precondition::Absent);
     let refused = federation.send(&author, opening);
@@ -438,6 +466,7 @@ fn commands_above_a_limit_are_refused() {
     };
     let policy = Action::SetPolicy { name: name("p"), document: document(&format!(r#"{{"x":"{text}"}}"#)) };
     let keys: Vec<PublicKey> = (0..26).map(|_| federation.ring.p384().key).collect();
+
     let cases: Vec<(&Signer, Command, u64, u64)> = vec![
         (&author, Command::UpdateNode { node: NodeId(2), addresses }, 17, 16),
         (&author, apply(&text), 65_537, 65_536),
@@ -451,7 +480,9 @@ fn commands_above_a_limit_are_refused() {
             other => panic!("{command:?}: {other:?}"),
         }
     }
+
     federation.act(&author, apply(&text[1..])); // exactly as long as allowed
+
     for _ in 2..=16 {
         let key = federation.ring.p256().key;
         federation.act(&author, Command::AddUserKey { organisation: name("amt"), user: name("chef"), key });
@@ -459,6 +490,7 @@ fn commands_above_a_limit_are_refused() {
     let key = federation.ring.p256().key;
     let more = Command::AddUserKey { organisation: name("amt"), user: name("chef"), key };
     assert!(matches!(federation.refused(&author, more), Refusal::TooLarge { found: 17, limit: 16, .. }));
+
     let sub = |federation: &mut Federation, number: usize, parent: &str| Command::CreateSubOrganisation {
         parent: name(parent),
         name: name(&format!("sub-{number}")),
@@ -490,6 +522,7 @@ fn sub_organisations_have_at_most_three_levels() {
             administrator: name("chef"),
             administrator_key: administrator.key.clone(),
         };
+
         if depth == 4 {
             let refusal = federation.refused(&author, command(&[OrgRole::Plattformbetreiber]));
             assert!(matches!(refusal, Refusal::TooLarge { found: 4, limit: 3, .. }), "{refusal:?}");
@@ -499,6 +532,7 @@ fn sub_organisations_have_at_most_three_levels() {
             let more = command(&[OrgRole::Plattformbetreiber, OrgRole::Koordinierungsstelle]);
             assert!(matches!(federation.refused(&author, more), Refusal::Invalid { .. }));
         }
+
         federation.act(&author, command(&[OrgRole::Plattformbetreiber]));
         (parent, author) = (child, administrator);
     }
@@ -511,16 +545,19 @@ fn last_administrator_cannot_be_removed() {
     let delete = Command::DeleteUser { organisation, user };
     let unbind = Command::UnbindRole { organisation: name("amt"), user: name("chef"), role: UserRole::Administrator };
     let revoke = |key: KeyId| Command::RevokeUserKey { organisation: name("amt"), key };
+
     for command in [delete.clone(), unbind, revoke(author.id)] {
         let refusal = federation.refused(&author, command.clone());
         assert!(matches!(refusal, Refusal::Conflict { .. }), "{command:?}: {refusal:?}");
     }
+
     // A second administrator whose keys are all revoked does not count.
     let eva = federation.ring.p256();
     federation.act(&author, Command::CreateUser { organisation: name("amt"), user: name("eva"), key: eva.key.clone() });
     federation.bind(&author, "amt", "eva", UserRole::Administrator, &[]);
     federation.act(&author, revoke(eva.id));
     assert!(matches!(federation.refused(&author, delete.clone()), Refusal::Conflict { .. }));
+
     let second = federation.ring.p256();
     let (organisation, user) = (name("amt"), name("eva"));
     federation.act(&author, Command::AddUserKey { organisation, user, key: second.key.clone() });
@@ -538,9 +575,11 @@ fn key_can_only_be_registered_once() {
         user: name(user),
         key: key.clone(),
     };
+
     federation.act(&author, create("eva", &eva.key));
     federation.act(&author, Command::DeleteUser { organisation: name("amt"), user: name("eva") });
     let known = [eva.key.clone(), federation.founders.node.key.clone(), author.key.clone()];
+
     for key in known {
         let what = format!("key {}", key_id(&key));
         match federation.refused(&author, create("neu", &key)) {
@@ -548,6 +587,7 @@ fn key_can_only_be_registered_once() {
             other => panic!("{other:?}"),
         }
     }
+
     let fresh = federation.ring.p256().key;
     federation.act(&author, create("eva", &fresh)); // the name is free again, the key is not
 }
@@ -564,11 +604,13 @@ fn catalogue_entry_stays_with_its_organisation() {
     };
     federation.act(&author, apply("amt", "{}"));
     let version = federation.index;
+
     let refusal = federation.refused(&other, apply("anderes", "{}"));
     let what = "catalogue entry dienst belongs to organisation amt".to_owned();
     assert_eq!(refusal, Refusal::Conflict { what: Phrase::Text(what) });
     let delete = Command::DeleteCatalogueEntry { name: name("dienst") };
     assert!(matches!(federation.refused(&other, delete), Refusal::NotAuthorised { .. }));
+
     let unchanged = federation.act(&author, apply("amt", "{}"));
     assert_eq!(unchanged, verbund_model::Accepted::Unchanged { version });
     federation.act(&author, apply("amt", r#"{"a":1}"#));

@@ -110,14 +110,17 @@ fn coordinator_can_end_an_exception() {
     };
     let end =
         |exception: &str, reason: &str| Command::EndException { name: name(exception), reason: reason.to_owned() };
+
     for exception in ["gilt", "wartet"] {
         scenario.federation.act(&ada, ask(exception));
     }
     for coordinator in [&first, &second] {
         scenario.federation.act(coordinator, Command::ApproveException { name: name("gilt") });
     }
+
     refused(&mut scenario, &ada, end("gilt", "fertig"), "a coordinator");
     refused(&mut scenario, &first, end("gilt", ""), "1 to 1000 characters");
+
     for exception in ["gilt", "wartet"] {
         let before = scenario.federation.state.clone();
         scenario.federation.act(&first, end(exception, "fertig"));
@@ -127,6 +130,7 @@ fn coordinator_can_end_an_exception() {
         let again = scenario.federation.act(&second, end(exception, "fertig"));
         assert!(matches!(again, Accepted::Unchanged { .. }), "{again:?}");
     }
+
     refused(&mut scenario, &second, Command::ApproveException { name: name("wartet") }, "ended at");
 }
 
@@ -147,12 +151,14 @@ fn exception_needs_a_rule_that_allows_one() {
             .act(&ada, apply("p", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None)));
         ada
     };
+
     let mut scenario = scenario();
     let ada = place(&mut scenario);
     let command = ask(&scenario, "zone");
     refused(&mut scenario, &ada, command, "allowed is georedundancy");
     let command = ask(&scenario, "georedundancy");
     scenario.federation.act(&ada, command);
+
     // Earlier formats accept any rule.
     let mut before = Scenario::new();
     let ada = place(&mut before);

@@ -132,13 +132,16 @@ fn new_ca_needs_proof_and_the_sites_root() {
     let mut r = Rotation::new();
     let (new, der) = r.new_ca();
     let other = r.federation.ring.p384();
+
     let step = r.prepare(&der, &other);
     assert!(matches!(r.refused(step), Refusal::BadProof { .. }), "a proof by another key must be refused");
+
     // The proof was made for another certificate of the same key.
     let twin = r.federation.founders.root.below("issuing twin", new.clone()).der;
     let AuthorityStep::Prepare { proof, .. } = r.prepare(&twin, &new) else { unreachable!() };
     let step = AuthorityStep::Prepare { certificate: der.clone(), proof };
     assert!(matches!(r.refused(step), Refusal::BadProof { .. }));
+
     // These certificates are signed by a forged root, self-signed, allowed to issue further CAs, expired, and not a
     // certificate at all.
     let forged = Ca::root("root nord", r.federation.ring.p384()).below("issuing", new.clone()).der;
@@ -149,11 +152,13 @@ fn new_ca_needs_proof_and_the_sites_root() {
         let step = r.prepare(&der, &new);
         assert!(matches!(r.refused(step), Refusal::Invalid { .. }), "{what}");
     }
+
     // A CA's key must be P-384.
     let small = r.federation.ring.p256();
     let der256 = r.federation.founders.root.below("issuing small", small.clone()).der;
     let step = r.prepare(&der256, &small);
     assert!(matches!(r.refused(step), Refusal::Invalid { .. }));
+
     // Control: the first certificate is still accepted.
     let step = r.prepare(&der, &new);
     r.accepted(step);
@@ -164,12 +169,15 @@ fn only_the_issuing_ca_signs_for_new_nodes() {
     let mut r = Rotation::new();
     let (new, der) = r.new_ca();
     let step = r.prepare(&der, &new);
+
     let coordinator = r.federation.coordinator(0);
     let outcome =
         r.federation.try_to(&coordinator, Command::RotateAuthority { site: name("nord"), step: step.clone() });
     assert!(matches!(outcome, Outcome::Refused(Refusal::NotAuthorised { .. })), "{outcome:?}");
+
     r.accepted(step);
     r.accepted(AuthorityStep::Activate { key: new.id });
+
     let node = r.federation.ring.p256();
     let binding = node_binding(&r.federation.state.federation().value.id, &name("nord"), &node.key);
     let add = |issuing: &Signer| Command::AddNode {
@@ -180,6 +188,7 @@ fn only_the_issuing_ca_signs_for_new_nodes() {
         node_proof: Der(node.sign(&binding)),
     };
     let (author, old) = (r.operator.clone(), r.federation.founders.issuing.signer.clone());
+
     let outcome = r.federation.try_to(&author, add(&old));
     assert!(matches!(outcome, Outcome::Refused(Refusal::BadProof { .. })), "{outcome:?}");
     assert!(matches!(r.federation.act(&author, add(&new)), Accepted::Admitted { .. }));

@@ -47,6 +47,7 @@ impl Scenario {
         for role in [UserRole::Plattformbetreiber, UserRole::Softwarebetreiber, UserRole::CloudServiceKunde] {
             f.bind(&ada, "kost", "ada", role, &[]);
         }
+
         let mut scenario = Self {
             nodes: vec![(NodeId(1), f.founders.node.clone())],
             chefs: vec![ada],
@@ -60,9 +61,11 @@ impl Scenario {
             scenario.chefs.push(chef);
             scenario.nodes.push((node, asking.node));
         }
+
         let ids: Vec<NodeId> = scenario.nodes.iter().map(|(id, _)| *id).collect();
         scenario.federation.members(&[&[NodeId(1)], &ids], &[]);
         scenario.federation.members(&[&ids], &[]);
+
         for number in 0..3 {
             scenario.equip(number);
         }

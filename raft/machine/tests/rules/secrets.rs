@@ -154,6 +154,7 @@ fn only_the_operator_of_the_workload_seals_and_deletes() {
     let (mut scenario, ada) = scenario();
     let chef = scenario.chefs[1].clone();
     scenario.federation.bind(&chef, "b", "chef", UserRole::Softwarebetreiber, &[]);
+
     for command in [set(&scenario, "db", 2, &["nord"]), Command::DeleteSecret { workload: name("w"), name: name("db") }]
     {
         for author in [chef.clone(), scenario.federation.coordinator(0), scenario.node(0), scenario.agent("c-nord")] {
@@ -161,15 +162,18 @@ fn only_the_operator_of_the_workload_seals_and_deletes() {
             assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal:?}");
         }
     }
+
     // A secret can be deleted once its workload no longer needs it. It is also deleted with the workload.
     let delete = Command::DeleteSecret { workload: name("w"), name: name("db") };
     conflict(&refused(&mut scenario, &ada, delete.clone()), "needed by its workload");
     let command = set(&scenario, "spare", 1, &["nord"]);
     scenario.federation.act(&ada, command);
+
     scenario.federation.act(&ada, apply("w", needing(&[])));
     scenario.federation.act(&ada, delete.clone());
     assert!(matches!(refused(&mut scenario, &ada, delete), Refusal::NotFound { .. }));
     assert_eq!(scenario.federation.state.secrets().count(), 1);
+
     scenario.federation.act(&ada, Command::DeleteWorkload { name: name("w") });
     let late = set(&scenario, "late", 1, &["nord"]);
     conflict(&refused(&mut scenario, &ada, late), "deleted");
@@ -229,17 +233,20 @@ fn sealed_manifests_restrict_placement_as_secrets_do() {
     let mut scenario = Scenario::new();
     let ada = scenario.ada();
     let sealed = |spec: WorkloadSpec| WorkloadSpec { sealed_manifests: [name("net")].into(), ..spec };
+
     scenario.federation.act(&ada, apply("w", sealed(needing(&[]))));
     assert_eq!(
         scenario.placement("w").waiting,
         Some(Waiting::NotPlaceable),
         "no site can open the sealed manifests yet"
     );
+
     let command = set(&scenario, "net", 1, &["site-b"]);
     scenario.federation.act(&ada, command);
     let node = scenario.node(0);
     scenario.federation.act(&node, Command::Replan { workload: name("w") });
     assert_eq!(scenario.copies("w"), [("c-site-b".to_owned(), CopyRole::Active, 1)]);
+
     let delete = Command::DeleteSecret { workload: name("w"), name: name("net") };
     conflict(&refused(&mut scenario, &ada, delete), "needed by its workload");
     let both = apply("w", sealed(needing(&["db", "net"])));
@@ -254,12 +261,14 @@ fn workload_secrets_have_a_total_size_limit() {
         sealed.ciphertext.0.resize(55 * 1024, 0);
         Command::ApplySecret { workload: name("w"), name: name(secret), sealed, same_values: false, delegated: false }
     };
+
     for secret in ["a", "b"] {
         let command = large(&scenario, secret);
         scenario.federation.act(&ada, command);
     }
     let command = large(&scenario, "c");
     assert!(matches!(refused(&mut scenario, &ada, command), Refusal::TooLarge { .. }));
+
     for number in 0..29 {
         let command = set(&scenario, &format!("s-{number}"), 1, &["nord"]);
         scenario.federation.act(&ada, command);

@@ -51,7 +51,9 @@ fn format_2_stores_refusals_without_text() {
         assert_eq!(again, kept);
         kept
     };
+
     assert!(!refused(&mut federation).lacks_words(), "format 1 must store the text of refusals");
+
     let (one, two) = (federation.coordinator(0), federation.coordinator(1));
     let switch_on = Command::Propose { action: Action::SwitchOn { format: 2 } };
     let Accepted::Waiting { subject, .. } = federation.act(&one, switch_on) else {
@@ -255,6 +257,7 @@ fn precondition_checks_the_version_of_the_resource() {
     let Outcome::Accepted(Accepted::Changed { version }) = federation.send(&author, absent) else {
         panic!("the entry was not created");
     };
+
     let delete = || Command::DeleteCatalogueEntry { name: name("dienst-1") };
     let mut refuse = |condition, command: Command| {
         let statement = federation.statement(&author, command);
@@ -263,15 +266,18 @@ fn precondition_checks_the_version_of_the_resource() {
             Outcome::Accepted(accepted) => panic!("{condition:?} holds: {accepted:?}"),
         }
     };
+
     let what = || "catalogue entry dienst-1".to_owned();
     assert_eq!(refuse(Precondition::Absent, entry(1)), Refusal::AlreadyExists { what: Phrase::Text(what()), version });
     let expected = version + 1;
     let mismatch = Refusal::VersionMismatch { what: Phrase::Text(what()), expected, found: version };
     assert_eq!(refuse(Precondition::Version(expected), delete()), mismatch);
+
     let what = "catalogue entry dienst-2".to_owned();
     let mismatch = Refusal::VersionMismatch { what: Phrase::Text(what.clone()), expected: 0, found: 0 };
     assert_eq!(refuse(Precondition::Version(0), entry(2)), mismatch, "version 0 is genesis, not absence");
     assert_eq!(refuse(Precondition::Exists, entry(2)), Refusal::NotFound { what: Phrase::Text(what) });
+
     let statement = federation.statement(&author, delete());
     let outcome = federation.send(&author, with(statement, Precondition::Version(version)));
     assert!(matches!(outcome, Outcome::Accepted(Accepted::Changed { .. })));

@@ -13,6 +13,7 @@ fn busy() -> Federation {
     federation.admit(&asking);
     federation.ask("ost", "amt", "DE-SN");
     federation.invitation("sued", "amt");
+
     for number in 0..20 {
         let command = Command::ApplyCatalogueEntry {
             name: name(&format!("dienst-{number}")),
@@ -25,6 +26,7 @@ fn busy() -> Federation {
         };
         federation.act(&author, command);
     }
+
     federation
 }
 
@@ -81,11 +83,14 @@ fn changed_records_update_a_stored_snapshot() {
         assert_eq!(restore(&records).unwrap().head(), state.head());
         changes
     };
+
     let before = federation.state.clone();
     change(None, &before);
     assert_eq!(change(Some(&before), &before).len(), 2, "only header and trailer may be written");
+
     federation.organisation("anderes-amt");
     assert!(change(Some(&before), &federation.state).len() < 30);
+
     // In the other direction, records that the older state does not have are removed.
     assert!(change(Some(&federation.state), &before).iter().any(|(_, rest)| rest.is_none()));
 }
@@ -99,6 +104,7 @@ fn incomplete_or_damaged_snapshot_is_rejected() {
         change(&mut edited);
         restore(&edited).unwrap_err()
     };
+
     assert!(restore(&records).is_ok());
     assert!(matches!(edit(&|r| drop(r.pop())), RestoreError::Cut { .. }));
     assert!(matches!(edit(&|r| r.clear()), RestoreError::Cut { records: 0 }));
@@ -111,6 +117,7 @@ fn incomplete_or_damaged_snapshot_is_rejected() {
     assert!(matches!(edit(&|r| r[4][0] = 200), RestoreError::Record { record: 4, .. }));
     assert!(matches!(edit(&|r| r.swap(0, last)), RestoreError::Order { .. }));
     assert!(matches!(edit(&|r| r[0][2] ^= 1), RestoreError::Damaged { what: "header", .. }));
+
     // The order of entries in a snapshot does not matter.
     let mut turned = records.clone();
     turned[1..last].reverse();

@@ -275,15 +275,18 @@ fn below_an_authority(r: &mut Replacing) -> (Ca, Signer) {
         node_key: node.key.clone(),
         addresses: vec![],
     };
+
     let federation = r.federation.state.federation().value.id;
     let proofs = proofs(&federation, &invitation.id, &request, &node, &ca.signer);
     let statement = r.federation.statement(&invitation, Command::RequestAdmission { request, proofs });
     let envelope = signed(&invitation, statement.to_payload());
     r.federation.apply(&envelope);
+
     for number in 0..2 {
         let coordinator = r.federation.coordinator(number);
         r.federation.act(&coordinator, Command::Approve { subject: envelope.payload_hash() });
     }
+
     let id = r.federation.state.nodes().find(|node| node.value.site.as_str() == "west").unwrap().value.id;
     r.nodes[1] = (id, node);
     (ca, operator)
@@ -301,28 +304,34 @@ fn anchor_of_an_authoritys_pki_can_be_replaced() {
         endorsement: Der(old.sign(&binding)),
         proof: Der(new.sign(&binding)),
     };
+
     // The site alone cannot replace it, because there is no root above the new CA.
     let prepare = AuthorityStep::Prepare { certificate: next.der.clone(), proof: Der(next.signer.sign(&binding)) };
     let refusal = r.federation.refused(&operator, Command::RotateAuthority { site: west.clone(), step: prepare });
     assert!(matches!(refusal, Refusal::Invalid { .. }), "{refusal:?}");
+
     let thief = r.federation.ring.p384();
     for (old, new) in [(&thief, &next.signer), (&old.signer, &thief)] {
         assert!(matches!(r.not_agreed("west", &next.der, &voucher(old, new)), Refusal::BadProof { .. }));
     }
+
     r.agree("west", &next.der, &voucher(&old.signer, &next.signer));
     let step =
         |r: &mut Replacing, step| r.federation.try_to(&operator, Command::RotateAuthority { site: west.clone(), step });
     let activate = AuthorityStep::Activate { key: next.signer.id };
     assert!(matches!(step(&mut r, activate.clone()), Outcome::Refused(Refusal::Conflict { .. })));
+
     r.confirm(0, "west", next.signer.id);
     r.confirm(1, "west", next.signer.id);
     r.nodes[1] = sued;
     r.confirm(1, "west", next.signer.id);
+
     for step_of in [activate, AuthorityStep::Taint { key: old.signer.id }, AuthorityStep::Revoke { key: old.signer.id }]
     {
         let outcome = step(&mut r, step_of);
         assert!(matches!(outcome, Outcome::Accepted(Accepted::Changed { .. })), "{outcome:?}");
     }
+
     let site = r.site_named("west");
     assert_eq!(
         (site.anchors, site.succession),

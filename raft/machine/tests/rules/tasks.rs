@@ -75,6 +75,7 @@ fn invalid_tasks_are_refused() {
         change(&mut task);
         task
     };
+
     for (task, part) in [
         (wrong(|task| task.summary = "zwei\nZeilen".to_owned()), "one line"),
         (wrong(|task| task.done = Some(" ".to_owned())), "1 to 1000 characters"),
@@ -84,7 +85,9 @@ fn invalid_tasks_are_refused() {
     ] {
         refused(&mut scenario, &first, &task, part);
     }
+
     scenario.federation.act(&first, apply(&good));
+
     // An overdue task can still be completed.
     scenario.federation.clock = good.due + 1;
     scenario.federation.act(&first, apply(&Task { done: Some("spät, aber doch".to_owned()), ..good }));

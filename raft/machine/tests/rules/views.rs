@@ -28,10 +28,12 @@ fn of_everything() -> Scenario {
     };
     let chef = scenario.chefs[1].clone();
     scenario.federation.act(&chef, command);
+
     let ada = scenario.ada();
     let mut wanted = spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
     wanted.requirements.sites = [name("nord")].into();
     scenario.federation.act(&ada, apply("w", wanted));
+
     let evidence = Evidence {
         name: name("c5-nord"),
         subject: EvidenceSubject::Site(name("nord")),
@@ -48,6 +50,7 @@ fn of_everything() -> Scenario {
     scenario
         .federation
         .act(&ada, Command::RequestException { name: name("nah"), rule, workload: name("w"), reason, until });
+
     let Command::ApplyWorkload { spec: with_customer, .. } =
         apply("v", spec(Mode::Parallel { copies: 1 }, FailoverAuthority::Automatic, None))
     else {
@@ -65,11 +68,13 @@ fn of_everything() -> Scenario {
     scenario.federation.act(&ada, command);
     let consent = Consent { customer: name("kost"), workload: name("v"), sites: [].into() };
     scenario.federation.act(&ada, Command::GiveConsent { consent });
+
     scenario.find(&ended("c-nord", 1));
     scenario.find(&unreachable("site-c", 0));
     crate::exclusions::exclude_unknown_site(&mut scenario);
     crate::secrets::seal_one(&mut scenario);
     scenario.federation.act(&ada, crate::findings::report("zugang", "nord", None));
+
     for number in 0..3 {
         let node = scenario.node(number);
         scenario.federation.act(&node, crate::crypto::everything());
@@ -78,6 +83,7 @@ fn of_everything() -> Scenario {
     let (first, second) = (scenario.federation.coordinator(0), scenario.federation.coordinator(1));
     let verbund_model::Accepted::Waiting { subject, .. } = scenario.federation.act(&first, set) else { unreachable!() };
     scenario.federation.act(&second, Command::Approve { subject });
+
     scenario.federation.switch_all_on();
     crate::names::name_one(&mut scenario);
     let primary = crate::databases::start(&mut scenario, "d", crate::databases::with_data());
@@ -86,6 +92,7 @@ fn of_everything() -> Scenario {
         &scenario.agent(&primary),
         Command::ReportDatabase { cluster: name(&primary), workload: name("d"), report },
     );
+
     let (organisation, contact) = (name("kost"), Some("Leitstelle".to_owned()));
     scenario.federation.act(&ada, Command::UpdateOrganisation { organisation, display_name: None, contact });
     scenario
@@ -99,6 +106,7 @@ fn of_everything() -> Scenario {
     scenario.federation.act(&first, crate::reasons::named(first.id, "Leitstelle"));
     scenario.federation.act(&first, crate::sealing::register(&first, second.key.clone()));
     scenario.federation.act(&first, crate::sealing::apply(crate::sealing::signature(&scenario, &first, 1)));
+
     let mut market = Market::on(scenario);
     market.step(market.placing("s", &[]));
     market.step(OrderStep::SetAccess { access: market.sealed(&["kost", "b"]) });
@@ -138,6 +146,7 @@ fn resources_have_the_form_of_kubernetes_objects() {
         document: document(r#"{"titel":"Wärme"}"#),
     };
     federation.act(&author, command);
+
     let (version, time) = (federation.index, verbund_model::instant::rfc3339(federation.state.time()));
     let entry = serde_json::to_value(federation.state.get(Kind::CatalogueEntry, "dienst").unwrap()).unwrap();
     assert_eq!(
@@ -150,10 +159,12 @@ fn resources_have_the_form_of_kubernetes_objects() {
             "status": null,
         })
     );
+
     let node = serde_json::to_value(federation.state.get(Kind::Node, "0.1").unwrap()).unwrap();
     assert_eq!(node["spec"]["site"], "nord");
     assert_eq!(node["status"], json!({"standing": "active"}));
     assert_eq!(node["metadata"]["created"], "2026-01-01T00:00:00.000Z");
+
     let federation_view = serde_json::to_value(federation.state.get(Kind::Federation, "dvc").unwrap()).unwrap();
     assert_eq!(federation_view["spec"]["coordinators"]["threshold"], 2);
     assert_eq!(federation_view["status"]["id"], json!(federation.state.federation().value.id));
@@ -168,11 +179,13 @@ fn events_list_the_changes_in_order() {
     let key = federation.ring.p256().key;
     federation.act(&author, Command::CreateUser { organisation: name("amt"), user: name("eva"), key });
     federation.bind(&author, "amt", "eva", UserRole::Auditor, &[]);
+
     let delete = Command::DeleteUser { organisation: name("amt"), user: name("eva") };
     let statement = federation.statement(&author, delete);
     let bytes = entry(federation.clock, &signed(&author, statement.to_payload()));
     let applied = federation.apply_bytes(&bytes);
     assert!(matches!(applied.outcome, Some(Outcome::Accepted(_))));
+
     let told: Vec<_> = applied
         .events
         .iter()

@@ -40,6 +40,7 @@ fn number_of_voters_grows_with_the_organisations() {
         plan.warnings,
         [VoterWarning::TooFewOrganisations { organisations: 1 }, VoterWarning::SingleLand { land: ni }]
     );
+
     let wanted: [(&str, &str, &[u64]); 6] = [
         ("b", "DE-NI", &[1]),
         ("c", "DE-NI", &[1, 2, 3]),
@@ -54,6 +55,7 @@ fn number_of_voters_grows_with_the_organisations() {
         follow(&mut federation);
         assert_eq!(voter_plan(&federation.state).voters, set(voters), "following the plan must not change it");
     }
+
     assert_eq!(voter_plan(&federation.state).warnings, []);
 }
 
@@ -115,6 +117,7 @@ fn history_of_voter_plans_is_limited() {
     let before = federation.index;
     join(&mut federation, "c", "DE-BY");
     let after = federation.index;
+
     assert_eq!(federation.state.voter_target(before), Some(&set(&[1])));
     assert_eq!(federation.state.voter_target(after), Some(&set(&[1, 2, 3])));
     assert_eq!(
@@ -122,6 +125,7 @@ fn history_of_voter_plans_is_limited() {
         None,
         "there must be no plan for an index that is not applied"
     );
+
     let author = federation.organisation("d");
     for _ in 0..40 {
         // With each new site the number of organisations becomes even, and without it odd again.
@@ -129,6 +133,7 @@ fn history_of_voter_plans_is_limited() {
         federation.members(&[&[NodeId(1), NodeId(2), node]], &[]);
         federation.act(&author, Command::RemoveNode { node });
     }
+
     assert_eq!(federation.state.voter_target(before), None, "forgotten");
     assert!(federation.state.voter_target(federation.index).is_some());
 }
@@ -153,12 +158,14 @@ fn voters_change_only_as_planned() {
     let state = &federation.state;
     let now = members(&[&[1]], &[]);
     let joint = members(&[&[1], &[1, 2, 3]], &[]);
+
     assert_eq!(state.vet_membership(&now, &joint, basis), Ok(()));
     assert_eq!(
         state.vet_membership(&joint, &members(&[&[1, 2, 3]], &[]), basis),
         Ok(()),
         "the joint step must be able to end"
     );
+
     for wrong in [
         members(&[&[1, 2, 3]], &[]),
         members(&[&[1], &[1, 2]], &[]),
@@ -173,10 +180,12 @@ fn voters_change_only_as_planned() {
         let found = state.vet_membership(&now, &wrong, basis);
         assert!(matches!(found, Err(VetError::Voters { .. })), "{wrong:?}: {found:?}");
     }
+
     let found = state.vet_membership(&now, &joint, old).unwrap_err();
     assert!(found.to_string().contains("proposed is [{0.1}, {0.1 0.2 0.3}]"), "{found}");
     let ahead = state.vet_membership(&now, &joint, basis + 1);
     assert_eq!(ahead, Err(VetError::BasisAhead { basis: basis + 1, applied: basis }));
+
     // A change in progress can be reverted or changed to a newer plan. Other changes are refused.
     let elsewhere = members(&[&[1], &[2]], &[]);
     assert!(state.vet_membership(&elsewhere, &members(&[&[1]], &[]), basis).is_err());
@@ -213,15 +222,18 @@ fn only_admitted_nodes_become_learners() {
     let vet = |federation: &Federation, from: &Membership, to: &Membership, basis| {
         federation.state.vet_membership(from, to, basis)
     };
+
     assert_eq!(vet(&federation, &now, &with, basis), Ok(()));
     let unknown = vet(&federation, &now, &members(&[&[1]], &[9]), basis);
     assert_eq!(unknown, Err(VetError::UnknownNode { node: NodeId(9) }));
     let both = vet(&federation, &now, &members(&[&[1]], &[1]), basis);
     assert_eq!(both, Err(VetError::VoterAndLearner { node: NodeId(1) }));
+
     federation.act(&author, Command::RemoveNode { node });
     let removed = federation.index;
     let refused = vet(&federation, &now, &with, removed);
     assert_eq!(refused, Err(VetError::RemovedNode { node, removed }));
+
     // The state at the basis decides, even on nodes that have already applied the removal.
     assert_eq!(vet(&federation, &now, &with, basis), Ok(()));
     assert_eq!(vet(&federation, &with, &now, removed), Ok(()), "a removed learner must be able to leave");

@@ -37,6 +37,7 @@ fn local_times_match_the_time_zone_database() {
     let zone = berlin();
     let (mut twice, mut skipped) = (0, 0);
     let mut date: jiff::civil::Date = "2024-01-01".parse().unwrap();
+
     for day in day_of((2024, 1, 1))..day_of((2041, 1, 1)) {
         let changes = offset(day * DAY) != offset((day + 1) * DAY);
         for minute in (0..24 * 60).step_by(if changes { 1 } else { 30 }) {
@@ -58,6 +59,7 @@ fn local_times_match_the_time_zone_database() {
                         .timestamp()
                 }
             };
+
             let found = instant(day, TimeOfDay { minute: u16::try_from(minute).unwrap() });
             assert_eq!(i64::try_from(found).unwrap(), known.as_millisecond(), "{wanted}");
             if !matches!(ambiguous.offset(), AmbiguousOffset::Gap { .. }) {
@@ -66,6 +68,7 @@ fn local_times_match_the_time_zone_database() {
                 assert_eq!(text(found), shown);
             }
         }
+
         let end = instant(day, TimeOfDay::END);
         assert_eq!(end, instant(day + 1, "00:00".parse().unwrap()));
         assert_eq!((day_at(end - 1), day_at(end)), (day, day + 1));
@@ -73,6 +76,7 @@ fn local_times_match_the_time_zone_database() {
         assert_eq!(date.to_string().parse(), Ok(Date { day }));
         date = date.checked_add(1.day()).unwrap();
     }
+
     assert_eq!((twice, skipped), (17 * 60, 17 * 60), "an hour each year");
 }
 

@@ -104,10 +104,12 @@ mod tests {
         let store = Store::create(dir.path(), header, StoreOptions::default()).unwrap();
         let open = |generation| Witness::open(store.tables().clone(), generation, Duration::from_secs(60)).unwrap();
         let witness = open(0);
+
         for (node, index) in [(2, 7), (2, 5), (3, 1)] {
             witness.note(&head(node, index));
         }
         witness.keep(false);
+
         witness.note(&head(3, 9));
         witness.keep(false);
         assert_eq!(
@@ -115,9 +117,11 @@ mod tests {
             [(NodeId(2), 7), (NodeId(3), 1)].into(),
             "the newer head must not be written yet"
         );
+
         witness.keep(true);
         assert_eq!(open(0).of(NodeId(3)), Some(head(3, 9)));
         assert_eq!(open(0).of(NodeId(4)), None);
+
         // Heads of another generation do not count.
         assert!(open(1).indexes().is_empty());
     }

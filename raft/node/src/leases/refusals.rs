@@ -52,12 +52,15 @@ mod tests {
             "a used log without the table has lost its refusals"
         );
         assert_eq!(recall(store.tables(), false).unwrap(), Memory::Intact(Vec::new()));
+
         let refusal = |generation| Refusal { cluster: "nord-1".parse().unwrap(), generation: Generation(generation) };
         keep(store.tables(), &refusal(6)).unwrap();
         keep(store.tables(), &refusal(7)).unwrap();
         store.close().unwrap();
+
         let store = Store::open(dir.path(), header, StoreOptions::default()).unwrap();
         assert_eq!(recall(store.tables(), true).unwrap(), Memory::Intact(vec![refusal(7)]));
+
         // A row from a later release.
         let later: Table<u8> = Table::new("refusals", 9);
         store.tables().write(&later, [("nord-1", Some(&1))]).unwrap();

@@ -93,17 +93,22 @@ mod tests {
         // Generation 0 continues as long as it is the only one.
         assert_eq!(judge(0, &[], &[]), None);
         assert!(matches!(judge(0, &[proven(0, 1)], &[]), Some(Ended::Superseded { generation: 0, .. })));
+
         // The node missed two generations.
         assert!(matches!(judge(0, &[proven(1, 2)], &[]), Some(Ended::Superseded { generation: 1, .. })));
+
         // A node of generation 1 continues if its log records the same directive.
         let recorded = [(0, Hash([1; 32]))];
         assert_eq!(judge(1, &[proven(0, 1)], &recorded), None);
         assert_eq!(judge(1, &[], &recorded), None);
+
         // With another directive for the same generation, both sides stop.
         assert!(matches!(judge(1, &[proven(0, 2)], &recorded), Some(Ended::FoundedTwice { generation: 1, .. })));
         assert!(matches!(judge(1, &[proven(0, 1)], &[(0, Hash([2; 32]))]), Some(Ended::FoundedTwice { .. })));
+
         // The receipts alone prove it, before the log is read.
         assert!(matches!(judge(1, &[proven(0, 1), proven(0, 2)], &[]), Some(Ended::FoundedTwice { .. })));
+
         // Recoveries of successive generations do not conflict.
         let both = [(0, Hash([1; 32])), (1, Hash([2; 32]))];
         assert_eq!(judge(2, &[proven(0, 1), proven(1, 2)], &both), None);

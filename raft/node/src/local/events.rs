@@ -160,12 +160,14 @@ mod tests {
             },
         });
         let workload: Workload = serde_json::from_value(workload).unwrap();
+
         let feed = Feed::new(0);
         for index in 1..=600 {
             let held = Versioned { version: index, created: 0, changed: 0, value: workload.clone() };
             let object = Object::Workload(Arc::new(held));
             feed.extend(vec![StateEvent { index, part: 0, change: Change::Updated, object }], index);
         }
+
         let (kept, _) = feed.read(600 - 100, usize::MAX).unwrap();
         assert_eq!(kept.len(), 100, "the newest events must be kept");
         let ring = feed.ring.lock().unwrap();

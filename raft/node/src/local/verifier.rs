@@ -203,15 +203,18 @@ mod tests {
     fn batch_envelope_is_checked_once() {
         let counters = Arc::new(Counters::default());
         let verifier = CachedVerifier::new(Arc::new(Says(true)), counters.clone());
+
         for _ in 0..3 {
             assert!(verifier.verify_envelope(&key(1), &envelope(1, 1)));
         }
         assert_eq!(counters.signatures_asked.get(), 1);
+
         // Another payload or proof leads to another root, and another key needs its own check.
         for (signer, other) in [(1, envelope(2, 1)), (1, envelope(1, 2)), (2, envelope(1, 1))] {
             assert!(verifier.verify_envelope(&key(signer), &other));
         }
         assert_eq!(counters.signatures_checked.get(), 4);
+
         let Authentication::Batch { proof, .. } = envelope(1, 1).authentication else { unreachable!() };
         let longer = BatchProof { size: 9, ..proof };
         let authentication = Authentication::Batch { signature: vec![1], proof: longer };

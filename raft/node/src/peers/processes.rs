@@ -227,13 +227,16 @@ mod tests {
                 processes.called(NODE, process(2), false, at(begin, millis + 100));
             }
         }
+
         let now = at(begin, 4_000);
         let twice = Twice { node: NODE, first: process(1), second: process(2) };
         assert_eq!((processes.twice(now), processes.runs_twice(NODE, now)), (vec![twice], Some(twice)));
+
         // The copy still waits, so the other process may lead.
         assert!(!processes.both_vote(NODE, now));
         processes.called(NODE, process(2), true, now);
         assert!(processes.both_vote(NODE, now));
+
         // After the copy was stopped, only the other process calls.
         let later = at(begin, 11_000);
         processes.called(NODE, process(1), true, later);

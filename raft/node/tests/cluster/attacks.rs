@@ -60,6 +60,7 @@ async fn propose_sole_voter(defended: bool) -> (Cluster, usize, bool) {
 #[tokio::test(flavor = "multi_thread")]
 async fn followers_reject_a_forged_membership() {
     let (mut cluster, leader, done) = propose_sole_voter(true).await;
+
     assert!(!done, "followers must reject the membership");
     let followers: Vec<usize> = (0..3).filter(|i| *i != leader).collect();
     for follower in &followers {
@@ -71,6 +72,7 @@ async fn followers_reject_a_forged_membership() {
             "the alarm must name the leader"
         );
     }
+
     // Without the hostile leader the federation continues, and no acknowledged write is lost.
     cluster.kill(leader).await;
     let next = cluster.leader().await;
@@ -255,18 +257,22 @@ async fn node_cannot_send_messages_for_another() {
     let (speaker, target, other) = (1, 2, NodeId::mint(0, 1));
     let to = cluster.running(target).id;
     let refused = cluster.node(target).counts().calls_refused;
+
     let (code, message) = cluster.node(speaker).call_as(to, other).await;
     assert_eq!(code, Code::PermissionDenied, "{message}");
     assert!(message.contains(&other.to_string()), "{message}");
+
     // Naming the other node in the call's metadata does not help either.
     cluster.node(speaker).tamper().speak_as(Some(other));
     let (code, _) = cluster.node(speaker).call_as(to, other).await;
     assert_eq!(code, Code::PermissionDenied);
     assert!(cluster.node(target).counts().calls_refused >= refused + 2);
+
     // Control: without the comparison, Raft answers. A node may always call in its own name.
     cluster.node(target).tamper().switch_off(Defence::Speaker);
     let (code, message) = cluster.node(speaker).call_as(to, other).await;
     assert_eq!(code, Code::Ok, "{message}");
+
     cluster.node(speaker).tamper().speak_as(None);
     let (code, message) = cluster.node(speaker).call_as(to, cluster.running(speaker).id).await;
     assert_eq!(code, Code::Ok, "{message}");
@@ -307,6 +313,7 @@ async fn operator_certificate_cannot_call_raft() {
 async fn certificate_for_a_foreign_node_is_refused() {
     let cluster = Cluster::of(3).await;
     let target = cluster.running(0);
+
     // All nodes trust the CA of the second site, but only for that site's own nodes.
     let site = &cluster.sites[1];
     let second = cluster.running(1).id;
@@ -320,10 +327,12 @@ async fn certificate_for_a_foreign_node_is_refused() {
         assert_eq!(code, Code::PermissionDenied, "{message}");
         assert!(message.contains(wanted), "{message}");
     }
+
     let connections = connections_with(issue_identity(site, Subject::Node(second)), target, &cluster.sites[0]);
     let elsewhere = FederationId(Hash([7; 32]));
     let (code, message) = call_raft(&connections, elsewhere, target.id, second).await;
     assert_eq!(code, Code::FailedPrecondition, "{message}");
+
     // Control: the site's own node, with the right federation.
     let (code, message) = call_raft(&connections, cluster.federation, target.id, second).await;
     assert_eq!(code, Code::Ok, "{message}");

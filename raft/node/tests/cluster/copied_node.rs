@@ -25,6 +25,7 @@ async fn copy_raises_alarms_and_never_votes() {
     let mut cluster = Cluster::of(3).await;
     let (node, beside) = with_copy(&mut cluster).await;
     let id = cluster.running(node).id;
+
     let names_it = |cluster: &Cluster, index: usize| {
         let alarms = cluster.node(index).status().alarms;
         alarms.iter().any(|raised| matches!(&raised.alarm, Alarm::RunsTwice { node, .. } if *node == id))
@@ -33,13 +34,16 @@ async fn copy_raises_alarms_and_never_votes() {
         until(&format!("number {index} names it"), || names_it(&cluster, index)).await;
     }
     assert!(cluster.node(node).has_heard() && !cluster.node(beside).has_heard());
+
     // From this entry on, the copy is older than its node.
     let leader = (0..3).find(|index| *index != node).unwrap();
     cluster.must(leader, cluster.entry("after")).await;
     until("the node has the entry", || entry_exists(&cluster.node(node).read_stale().0, "after")).await;
     until("the copy halts", || matches!(cluster.node(beside).ended(), Some(Ended::RolledBack { .. }))).await;
+
     cluster.kill(beside).await;
     until("no node reports the copy any longer", || (0..3).all(|index| !names_it(&cluster, index))).await;
+
     // The copy's directory may still exist, with all keys.
     let remembered = |index: usize| !cluster.node(index).status().ended_copies.is_empty();
     assert!((0..3).all(remembered), "all nodes must remember the ended copy");

@@ -122,6 +122,7 @@ async fn heads_before_an_exclusion_need_the_old_majority() {
     let mut cluster = Cluster::of(3).await;
     let out = cluster.admit().await;
     cluster.until_equal().await;
+
     // A node signs only the newest entry at each exchange, every 200 ms. So many entries have heads of one or two sites
     // only.
     let first = cluster.node(0).read_stale().0.applied().index;
@@ -129,10 +130,12 @@ async fn heads_before_an_exclusion_need_the_old_majority() {
         cluster.must(0, cluster.entry(&format!("entry-{number}"))).await;
         tokio::time::sleep(Duration::from_millis(130)).await;
     }
+
     let directive = exclusion(&cluster, out);
     let command = Command::RecordDirective { directive };
     cluster.must(0, cluster.coordinator.envelope(command)).await;
     let excluded = cluster.node(0).read_stale().0.site(&cluster.sites[out].domain.site).unwrap().version;
+
     let vouched = |most| cluster.node(0).vouched_heads(most);
     until("a majority of the remaining sites has signed the head", || {
         vouched(u64::MAX).is_some_and(|(index, _)| index >= excluded)
@@ -169,15 +172,18 @@ async fn excluded_leader_is_replaced() {
     let cluster = Cluster::of(3).await;
     let out = cluster.leader().await;
     let follower = others(&cluster, out)[0];
+
     let signed = exclusion(&cluster, cluster.running(out).site);
     cluster.node(follower).take_directive(&to_file(&signed)).await.unwrap();
     until_enforced(&cluster, out).await;
+
     let rest = others(&cluster, out);
     until("another node leads", || {
         let leaders: Vec<_> = rest.iter().map(|node| cluster.node(*node).status().leader).collect();
         leaders[0].is_some() && leaders[0] != Some(cluster.running(out).id) && leaders.iter().all(|l| *l == leaders[0])
     })
     .await;
+
     cluster.must(follower, cluster.coordinator.envelope(Command::RecordDirective { directive: signed })).await;
     until("the excluded node is no longer a voter", || {
         rest.iter().all(|node| {
@@ -186,6 +192,7 @@ async fn excluded_leader_is_replaced() {
         })
     })
     .await;
+
     let written = tokio::time::timeout(Duration::from_secs(20), cluster.node(out).submit(cluster.entry("alone"))).await;
     assert!(!matches!(written, Ok(Ok(_))), "an excluded leader must not be able to write: {written:?}");
     cluster.must(follower, cluster.entry("after")).await;
@@ -272,6 +279,7 @@ async fn directive_without_valid_signatures_is_refused() {
 async fn directive_of_unknown_coordinators_waits_until_they_are_known() {
     let cluster = Cluster::of(1).await;
     let next = SoftwareKey::generate(Algorithm::P384).unwrap();
+
     // The directive excludes a site that does not exist.
     let state = cluster.node(0).read_stale().0;
     let federation = &state.federation().value;
@@ -292,11 +300,14 @@ async fn directive_of_unknown_coordinators_waits_until_they_are_known() {
         order,
         accept_quorum_loss: false,
     };
+
     let mut signed = SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() };
     sign(&mut signed, &next);
+
     let refused = cluster.node(0).take_directive(&to_file(&signed)).await;
     assert_eq!(refused, Err(NotTaken::Ahead { found: 2, known: 1 }));
     assert!(cluster.node(0).directives().is_empty());
+
     let action =
         verbund_model::resource::Action::SetCoordinators { keys: vec![next.public_key().clone()], threshold: 1 };
     cluster.must(0, cluster.coordinator.envelope(Command::Propose { action })).await;
@@ -308,17 +319,20 @@ async fn new_site_takes_exclusions_from_the_state() {
     let mut cluster = Cluster::of(3).await;
     let out = cluster.admit().await;
     cluster.until_equal().await;
+
     let signed = exclusion(&cluster, out);
     cluster.node(1).take_directive(&to_file(&signed)).await.unwrap();
     until_enforced(&cluster, out).await;
     cluster.must(0, cluster.coordinator.envelope(Command::RecordDirective { directive: signed })).await;
     let _gone = cluster.kill(out).await;
+
     // The signer is no longer a coordinator. From now on, only the state proves the directive to nodes that join.
     let successor = Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
     let action = Action::SetCoordinators { keys: vec![successor.public_key().clone()], threshold: 1 };
     cluster.must(0, cluster.coordinator.envelope(Command::Propose { action })).await;
     cluster.coordinator = Author::new(cluster.federation, successor, 1);
     cluster.must(0, cluster.coordinator.envelope(Command::OpenSession {})).await;
+
     let later = cluster.admit().await;
     let excluded = key_id(cluster.sites[out].node_key.public_key());
     until("the new site enforces the directive, and every node has its receipt", || {
@@ -338,6 +352,7 @@ async fn new_nodes_vote_without_the_first_node() {
     let lost = cluster.running(0).id;
     let _gone = cluster.kill(0).await;
     cluster.leader().await;
+
     let replace = Command::Propose { action: Action::ReplaceVoter { lost } };
     cluster.must(1, cluster.coordinator.envelope(replace)).await;
     let bind = Command::BindRole {
@@ -347,6 +362,7 @@ async fn new_nodes_vote_without_the_first_node() {
         sites: std::collections::BTreeSet::new(),
     };
     cluster.must(1, cluster.admin.envelope(bind)).await;
+
     let (returned, joined) = (cluster.add_node(1, 0).await, cluster.admit().await);
     until("both nodes have the directives of a majority", || {
         [returned, joined].iter().all(|node| cluster.node(*node).has_heard())
@@ -364,6 +380,7 @@ async fn directive_arrives_after_interrupted_exchanges() {
     let silence = |cluster: &Cluster, node: usize, silent: bool| {
         cluster.node(node).tamper().be_silent_about_directives(silent);
     };
+
     // Each node starts while the other one does not answer, gets answers from the majority, and cancels its call to the
     // other.
     for (starts, is_silent) in [(bringer, other), (other, bringer)] {
@@ -372,11 +389,13 @@ async fn directive_arrives_after_interrupted_exchanges() {
         cluster.revive(starts, gone).await;
         until("the node has the directives of a majority", || cluster.node(starts).has_heard()).await;
     }
+
     silence(&cluster, other, true);
     let signed = exclusion(&cluster, out);
     let (_first, _second) = (cluster.kill(out).await, cluster.kill(2).await);
     cluster.node(bringer).take_directive(&to_file(&signed)).await.unwrap();
     assert!(cluster.node(other).directives().is_empty(), "control: the other node does not have the directive yet");
+
     // The connection works again. Without a quorum the log cannot deliver the directive.
     [bringer, other].into_iter().for_each(|node| silence(&cluster, node, false));
     until("the other node has the directive", || cluster.node(other).directives().len() == 1).await;

@@ -43,13 +43,16 @@ impl Federation {
         }
         let facts = site_facts(52_375_892, 9_732_010);
         cluster.must(0, cluster.admin.envelope(Command::SetSiteFacts { site: site.clone(), facts })).await;
+
         let leader = cluster.leader().await;
         let key = Arc::clone(&cluster.sites[cluster.running(leader).site].node_key);
         let hostile = Author::new(cluster.federation, key, 1);
         cluster.must(0, hostile.envelope(Command::OpenSession {})).await;
+
         for at in CLUSTERS {
             equip(&cluster, &hostile, at).await;
         }
+
         let spec = spec(Mode::Exclusive { fence: FenceLevel::Guard }, FailoverAuthority::Automatic, None);
         let (customer, expect, emergency) = (None, None, None);
         let apply = Command::ApplyWorkload { name: name("w"), organisation, customer, spec, expect, emergency };
@@ -96,13 +99,16 @@ impl Federation {
         let known: Vec<usize> = (0..3).map(alarms).collect();
         let all: Vec<usize> = (0..3).map(|at| self.cluster.running(at).alarms().len()).collect();
         let counted: Vec<u64> = (0..3).map(|at| self.cluster.node(at).counts().refused_by_apply).collect();
+
         let submitted = self.cluster.node(self.leader).forge(envelope.to_vec()).await.unwrap();
         let Outcome::Refused(refusal) = submitted.outcome else { panic!("accepted: {:?}", submitted.outcome) };
+
         until("all nodes have refused the command", || {
             (0..3).all(|at| self.cluster.node(at).counts().refused_by_apply == counted[at] + 1)
         })
         .await;
         self.cluster.until_equal().await;
+
         for at in 0..3 {
             let raised = self.cluster.running(at).alarms();
             match alarm {
@@ -142,18 +148,21 @@ async fn placement_without_a_cause_is_refused() {
     let federation = Federation::new().await;
     let other: ClusterName = name(CLUSTERS.iter().find(|at| **at != federation.active(0).cluster.as_str()).unwrap());
     let workload: WorkloadName = name("w");
+
     // Only the workload's operator may relocate it, but the leader signs.
     let relocate = Command::Relocate { workload: workload.clone(), to: other.clone(), emergency: None };
     let refusal = federation.refused(federation.hostile.envelope(relocate), FALSE).await;
     assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal}");
     let failover = Command::Failover { workload: workload.clone(), to: Some(other.clone()), accept_loss: true };
     federation.refused(federation.hostile.envelope(failover), FALSE).await;
+
     // The same command in the operator's name, with an invalid signature.
     let relocate = Command::Relocate { workload: workload.clone(), to: other, emergency: None };
     let mut envelope = federation.cluster.admin.envelope(relocate).to_vec();
     *envelope.last_mut().unwrap() ^= 1;
     let refusal = federation.refused(envelope.into(), Some("unauthorised-entry")).await;
     assert!(matches!(refusal, Refusal::BadSignature { .. }), "{refusal}");
+
     // Nothing is due. This also happens to an honest leader whose entry comes too late, so no alarm is raised.
     let replan = federation.hostile.envelope(Command::Replan { workload });
     conflict(&federation.refused(replan, None).await, "nothing is due");
@@ -165,9 +174,11 @@ async fn verdict_needs_a_majority_of_voters() {
     let (membership, leader) = (federation.membership(), federation.leader);
     let other = (leader + 1) % 3;
     let own = federation.stated(leader, leader, membership);
+
     for statements in [vec![], vec![own.clone()], vec![own.clone(), own.clone()]] {
         conflict(&federation.refused(federation.verdict(statements), FALSE).await, "make no verdict");
     }
+
     // The second statement names a voter that did not sign it.
     let forged = federation.stated(other, leader, membership);
     let refusal = federation.refused(federation.verdict(vec![own.clone(), forged]), FALSE).await;
@@ -180,6 +191,7 @@ async fn verdict_needs_a_majority_of_voters() {
             "the alarm must name the leader: {alarms:?}"
         );
     }
+
     // Control: the leader appends the statements that two voters really signed.
     let before = federation.active(0);
     let true_one = federation.verdict(vec![own, federation.stated(other, other, membership)]);
@@ -216,10 +228,12 @@ async fn early_activation_is_refused() {
     let federation = Federation::new().await;
     let (cluster, epoch) = (federation.active(0).cluster, federation.active(0).epoch);
     let workload: WorkloadName = name("w");
+
     // This command continues a verdict that does not exist.
     let next = federation.hostile.envelope(Command::PlanNext { verdict: 7 });
     let refusal = federation.refused(next, FALSE).await;
     assert!(matches!(refusal, Refusal::NotFound { .. }), "{refusal}");
+
     // These commands claim that the old copy has stopped. Only an agent or an operator of the cluster may do that.
     let receipt = Command::Receipt { cluster: cluster.clone(), workload: workload.clone(), epoch };
     let confirm = Command::ConfirmFence { cluster: cluster.clone(), workload, epoch };
@@ -227,6 +241,7 @@ async fn early_activation_is_refused() {
         let refusal = federation.refused(federation.hostile.envelope(command), FALSE).await;
         assert!(matches!(refusal, Refusal::NotAuthorised { .. }), "{refusal}");
     }
+
     // This command opens another lease generation, under which the old copy would count as stopped.
     let refusal = Some(federation.stated(federation.leader, (federation.leader + 1) % 3, federation.membership()));
     let open = Command::OpenLease { cluster, generation: 2, refusal };

@@ -23,11 +23,13 @@ async fn switched_on(updated: bool) -> (Cluster, usize, u64) {
     let old = cluster.follower().await;
     cluster.must(leader, cluster.entry("before")).await;
     cluster.until_equal().await;
+
     for (number, running) in cluster.nodes.iter().flatten().enumerate() {
         if updated || number != old {
             running.node.tamper().know_format(LATER);
         }
     }
+
     let mut version = 0;
     for format in (2..=FORMAT).chain([LATER]) {
         let envelope = cluster.coordinator.envelope(switch_on(format));
@@ -36,6 +38,7 @@ async fn switched_on(updated: bool) -> (Cluster, usize, u64) {
         };
         version = switched;
     }
+
     cluster.must(leader, cluster.entry("after")).await;
     (cluster, old, version)
 }

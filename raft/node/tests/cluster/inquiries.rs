@@ -32,10 +32,13 @@ async fn inquiry_names_the_asking_node() {
     let (asker, target) = (1, 2);
     let (me, to, other) = (cluster.running(asker).id, cluster.running(target).id, cluster.running(0).id);
     let ask = async |question: Bytes| cluster.node(asker).inquire(to, question).await;
+
     let refused = ask(Bytes::from_static(b"early")).await.unwrap_err();
     assert!(refused.node == to && refused.reason.contains("cannot answer questions yet"), "{refused}");
+
     cluster.node(target).answer_inquiries(Arc::new(Echo));
     assert_eq!(ask(Bytes::from_static(b"what?")).await.unwrap(), format!("{me}: what?"));
+
     for (question, words, is_unreadable) in [
         (Bytes::from_static(b"no"), "not a question", true),
         (Bytes::from_static(b"all"), "bytes", false),
@@ -45,6 +48,7 @@ async fn inquiry_names_the_asking_node() {
         assert!(refused.reason.contains(words), "{refused}");
         assert_eq!(refused.is_unreadable, is_unreadable, "{refused}");
     }
+
     // It cannot ask in another node's name, unless that defence is off.
     cluster.node(asker).tamper().speak_as(Some(other));
     let refused = ask(Bytes::from_static(b"what?")).await.unwrap_err();

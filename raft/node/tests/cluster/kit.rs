@@ -196,11 +196,13 @@ impl Cluster {
         log();
         let (listener, address) = listen().await;
         let site = new_site(1, Some(address));
+
         let coordinator = Arc::new(SoftwareKey::generate(Algorithm::P384).unwrap());
         let admin = Arc::new(SoftwareKey::generate(Algorithm::P256).unwrap());
         let keys = vec![coordinator.public_key().clone()];
         let genesis = site.genesis(SystemClock.now(), keys, admin.public_key().clone()).unwrap().to_bytes();
         let federation = FederationId(verbund_identity::sha256(&genesis));
+
         let mut cluster = Self {
             coordinator: Author::new(federation, coordinator, 1),
             admin: Author::new(federation, admin, 1),
@@ -214,6 +216,7 @@ impl Cluster {
             undefended: std::collections::BTreeSet::new(),
             dirs: tempfile::tempdir().unwrap(),
         };
+
         let running = cluster.start(NodeId::mint(0, 1), 0, Some(listener), true, None).await;
         cluster.nodes.push(Some(running));
         until("the founder leads", || cluster.node(0).status().role == Role::Leader).await;
@@ -325,6 +328,7 @@ impl Cluster {
     async fn admit_site(&mut self, site: Site) -> NodeId {
         let number = self.sites.len() + 1;
         let contact = self.first_running();
+
         let org_admin = SoftwareKey::generate(Algorithm::P256).unwrap();
         let create = Command::CreateOrganisation {
             name: site.organisation.clone(),
@@ -334,6 +338,7 @@ impl Cluster {
             administrator_key: org_admin.public_key().clone(),
         };
         self.must(contact, self.coordinator.envelope(create)).await;
+
         let one_time = Arc::new(SoftwareKey::generate(Algorithm::P256).unwrap());
         let invite = Command::Invite {
             key: one_time.public_key().clone(),
@@ -342,9 +347,11 @@ impl Cluster {
             expires: SystemClock.now() + 60 * 60 * 1000,
         };
         self.must(contact, self.coordinator.envelope(invite)).await;
+
         let request = site.ask(&self.federation, &key_id(one_time.public_key())).unwrap();
         let accepted = self.must(contact, Author::new(self.federation, one_time, 0).envelope(request)).await;
         let Accepted::Waiting { subject, .. } = accepted else { panic!("the request is not waiting: {accepted:?}") };
+
         let approved = self.must(contact, self.coordinator.envelope(Command::Approve { subject })).await;
         let Accepted::Admitted { node } = approved else { panic!("the site was not admitted: {approved:?}") };
         self.sites.push(site);
@@ -406,12 +413,14 @@ impl Cluster {
             Some(_) => reopen(dir, header, &free).await,
             None => Store::create(dir, header, options(&free)).unwrap(),
         };
+
         let identity = issue_identity(&self.sites[site], Subject::Node(id));
         let (bundle, routes) = given.unwrap_or_default();
         let trust = Trust::new(bundle);
         let credentials = TlsCredentials { trust: trust.clone(), identity: identity.clone() };
         let (connections, inbound) = PeerConnections::new(credentials, PeerConnectionsSettings::default());
         connections.set_routes(routes);
+
         let address = listener.as_ref().map(|listener| listener.local_addr().unwrap());
         let listening = listener.map(|listener| {
             let kind = Listener::Peers { joining: false };
@@ -423,6 +432,7 @@ impl Cluster {
                 }
             })
         });
+
         let clock = Arc::new(ShiftedClock::default());
         let mut config = NodeConfig::new(id, self.genesis.clone());
         config.found = found;
@@ -440,6 +450,7 @@ impl Cluster {
             signer: Arc::new(Heads(self.sites[site].node_key.clone())),
             clock: clock.clone(),
         };
+
         match NodeHandle::start(config, parts).await {
             Ok(node) => Ok(Running { id, site, node, trust, clock, address, free, listening }),
             Err(error) => {
@@ -489,6 +500,7 @@ impl Cluster {
         self.sites[site].node_key = Arc::new(SoftwareKey::generate(Algorithm::P256).unwrap());
         let of = &self.sites[site];
         let binding = verbund_identity::node_binding(&self.federation, &of.domain.site, of.node_key.public_key());
+
         let add = Command::AddNode {
             site: of.domain.site.clone(),
             key: of.node_key.public_key().clone(),
@@ -499,6 +511,7 @@ impl Cluster {
         let Accepted::Admitted { node } = self.must(contact, self.admin.envelope(add)).await else {
             panic!("the node was not added")
         };
+
         prepare(self, node);
         let given = self.members_for(node, contact);
         let running = self.start(node, site, Some(listener), false, Some(given)).await;

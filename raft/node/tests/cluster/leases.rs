@@ -53,11 +53,13 @@ async fn with_lease() -> (Cluster, Author, Agent) {
     let cluster = Cluster::of(3).await;
     let set = Command::Propose { action: Action::SetTimings { timings: TIMINGS } };
     cluster.must(0, cluster.coordinator.envelope(set)).await;
+
     let organisation = cluster.sites[0].organisation.clone();
     let user = "admin".parse().unwrap();
     let role = UserRole::Plattformbetreiber;
     let bind = Command::BindRole { organisation, user, role, sites: BTreeSet::new() };
     cluster.must(0, cluster.admin.envelope(bind)).await;
+
     let agent = Arc::new(SoftwareKey::generate(Algorithm::P256).unwrap());
     let apply = Command::ApplyCluster {
         name: "nord-1".parse().unwrap(),
@@ -66,10 +68,12 @@ async fn with_lease() -> (Cluster, Author, Agent) {
         agent_key: agent.public_key().clone(),
     };
     cluster.must(0, cluster.admin.envelope(apply)).await;
+
     let node = Author::new(cluster.federation, Arc::clone(&cluster.sites[0].node_key), 1);
     cluster.must(0, node.envelope(Command::OpenSession {})).await;
     let open = Command::OpenLease { cluster: "nord-1".parse().unwrap(), generation: 1, refusal: None };
     cluster.must(0, node.envelope(open)).await;
+
     let mut agent = Agent { author: Author::new(cluster.federation, agent, 1), incarnation: 0 };
     cluster.must(0, agent.author.envelope(Command::OpenSession {})).await;
     agent.start(&cluster).await;
@@ -99,6 +103,7 @@ async fn found(node: &NodeHandle, finding: &VoterFinding, count: usize) -> Vec<S
 async fn lease_ends_only_without_renewals() {
     let (cluster, author, agent) = with_lease().await;
     let mut nonce = 0;
+
     // While the lease is renewed, no majority confirms its end, even after several times its length.
     let began = verbund_node::boottime();
     while verbund_node::boottime() < began + 4_000 {
@@ -110,11 +115,13 @@ async fn lease_ends_only_without_renewals() {
         assert!(found.statements.len() < 2, "no majority may state the end of a held lease: {found:?}");
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
+
     // Without renewals they confirm its end. From then on they refuse this lease generation, even before there is a
     // verdict.
     let statements = found(cluster.node(1), &ended(), 3).await;
     let said = cluster.node(0).renew(&[agent.renewal(1, nonce + 1)]).await;
     assert!(said[0].iter().all(|(_, said)| matches!(said, Err(Refused::Ended { .. }))), "{said:?}");
+
     let verdict = Command::SubmitVerdict { finding: ended(), statements };
     cluster.must(2, author.envelope(verdict)).await;
     cluster.until_equal().await;
@@ -130,6 +137,7 @@ async fn restarted_voters_refuse_an_older_agent_process() {
     let older = agent.renewal(1, 1);
     let said = cluster.node(0).renew(std::slice::from_ref(&older)).await;
     assert!(said[0].iter().filter(|(_, said)| said.is_ok()).count() >= 2, "{said:?}");
+
     agent.start(&cluster).await;
     cluster.until_equal().await;
     for site in [1, 2] {
@@ -137,6 +145,7 @@ async fn restarted_voters_refuse_an_older_agent_process() {
         cluster.revive(site, gone).await;
     }
     cluster.leader().await;
+
     // Wait until both have caught up and answer the newer process. The older one asks first each time.
     let mut newer = BTreeSet::new();
     for nonce in 2..300 {
@@ -160,6 +169,7 @@ async fn voter_grants_nothing_before_its_log_is_durable() {
     let leader = cluster.leader().await;
     let slow = [1, 2].into_iter().find(|node| *node != leader).unwrap();
     let voter = cluster.running(slow).id;
+
     let held = cluster.node(slow).hold_log();
     agent.start(&cluster).await;
     until("the voter has applied the start", || {
@@ -167,6 +177,7 @@ async fn voter_grants_nothing_before_its_log_is_durable() {
         state.cluster(&"nord-1".parse().unwrap()).unwrap().value.incarnation == agent.incarnation
     })
     .await;
+
     let answers = async |nonce| {
         let said = cluster.node(0).renew(&[agent.renewal(1, nonce)]).await;
         said[0].iter().filter(|(_, said)| said.is_ok()).map(|(voter, _)| *voter).collect::<BTreeSet<_>>()
@@ -181,6 +192,7 @@ async fn voter_grants_nothing_before_its_log_is_durable() {
         nonce += 1;
         assert!(nonce < 300, "the other voters do not answer: {answered:?}");
     }
+
     drop(held);
     while !answers(nonce).await.contains(&voter) {
         nonce += 1;
@@ -194,11 +206,13 @@ async fn voter_grants_nothing_before_its_log_is_durable() {
 async fn voter_answers_renewals_while_it_writes_a_refusal() {
     let (cluster, _, agent) = with_lease().await;
     let Running { id, node, .. } = cluster.running(0);
+
     let confirmed = async {
         while node.find_on_stuck_disk(&ended()).await.is_err() {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     };
+
     // This renewal is of an old process, so it does not extend the lease. The reason for its refusal changes when the
     // voter begins to write.
     let renewal = Renewal { incarnation: Incarnation(0), ..agent.renewal(1, 1) };
@@ -212,6 +226,7 @@ async fn voter_answers_renewals_while_it_writes_a_refusal() {
             tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     };
+
     tokio::select! {
         () = confirmed => panic!("the voter confirmed the end of the lease before its refusal was on disk"),
         done = tokio::time::timeout(TIMEOUT, answered) => done.expect("the voter must answer while it writes"),
@@ -279,10 +294,12 @@ async fn new_timings_do_not_bring_a_dead_site_back() {
 async fn restarted_voter_still_refuses_an_ended_lease() {
     let (mut cluster, _, agent) = with_lease().await;
     found(cluster.node(1), &ended(), 3).await;
+
     let gone = cluster.kill(2).await;
     let voter = gone.0;
     cluster.revive(2, gone).await;
     cluster.leader().await;
+
     let mut refused = false;
     for nonce in 0..300 {
         let said = cluster.node(0).renew(&[agent.renewal(1, nonce)]).await;
@@ -297,6 +314,7 @@ async fn restarted_voter_still_refuses_an_ended_lease() {
         }
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
+
     assert!(refused, "the refusal must survive the restart");
 }
 
@@ -340,19 +358,24 @@ async fn only_a_silent_site_is_found_unreachable() {
         cluster.node(2).transfer_leader(cluster.running(0).id).await;
         until("the first node leads", || cluster.node(0).status().leader == Some(cluster.running(0).id)).await;
     }
+
     let found_of_living = cluster.node(0).find(&unreachable).await;
     assert!(found_of_living.statements.is_empty(), "{found_of_living:?}");
+
     let gone = cluster.kill(2).await;
     let statements = found(cluster.node(0), &unreachable, 2).await;
+
     // One statement is not enough, and statements about one site do not prove anything about another.
     let one = Command::SubmitVerdict { finding: unreachable.clone(), statements: statements[..1].to_vec() };
     assert!(matches!(cluster.submit(0, author.envelope(one)).await, Outcome::Refused(_)));
     let other = VoterFinding::Unreachable { site: cluster.sites[1].domain.site.clone(), presence: 0 };
     let forged = Command::SubmitVerdict { finding: other, statements: statements.clone() };
     assert!(matches!(cluster.submit(0, author.envelope(forged)).await, Outcome::Refused(_)));
+
     let verdict = Command::SubmitVerdict { finding: unreachable, statements };
     cluster.must(0, author.envelope(verdict)).await;
     assert!(cluster.node(0).read().await.unwrap().is_lost(&silent));
+
     cluster.revive(2, gone).await;
     let presence = cluster.node(0).read().await.unwrap().presence(&silent).unwrap().value.number;
     let returned = VoterFinding::Returned { site: silent.clone(), presence };

@@ -22,6 +22,7 @@ async fn write_at_one_node_is_readable_at_every_node() {
     let leader = cluster.leader().await;
     let followers: Vec<usize> = (0..3).filter(|i| *i != leader).collect();
     let [writer, reader] = followers[..] else { panic!("there must be two followers") };
+
     for i in 0..20 {
         let name = format!("entry-{i}");
         let submitted = cluster.node(writer).submit(cluster.entry(&name)).await.unwrap();
@@ -31,11 +32,13 @@ async fn write_at_one_node_is_readable_at_every_node() {
         assert!(entry_exists(&cluster.node(reader).read().await.unwrap(), &name));
         assert!(entry_exists(&cluster.node(leader).read().await.unwrap(), &name));
     }
+
     let vouched = cluster.node(leader).counts().reads_vouched;
     assert!(vouched > 0, "leader and reader are in every majority of three, so some reads must need no other node");
     cluster.until_equal().await;
     assert_eq!(cluster.node(leader).status().role, Role::Leader);
     assert!(cluster.all().all(|running| running.alarms().is_empty()));
+
     // The same bytes take effect only once, even if they are submitted at different nodes.
     let envelope = cluster.entry("twice");
     let first = cluster.node(writer).submit(envelope.clone()).await.unwrap();
@@ -101,6 +104,7 @@ async fn federation_recovers_after_all_nodes_are_killed() {
     let mut cluster = Cluster::of(3).await;
     cluster.must(0, cluster.entry("kept")).await;
     let head = cluster.node(0).status().head;
+
     let mut gone = Vec::new();
     for index in 0..3 {
         gone.push(cluster.kill(index).await);
@@ -108,8 +112,10 @@ async fn federation_recovers_after_all_nodes_are_killed() {
     for (index, gone) in gone.into_iter().enumerate() {
         cluster.revive(index, gone).await;
     }
+
     cluster.must(0, cluster.entry("more")).await;
     cluster.until_equal().await;
+
     for index in 0..3 {
         let state = cluster.node(index).read().await.unwrap();
         assert!(entry_exists(&state, "kept") && entry_exists(&state, "more"));
@@ -125,6 +131,7 @@ async fn follower_behind_the_purged_log_gets_a_snapshot() {
     cluster.admit().await;
     cluster.admit().await;
     cluster.until_voters(3).await;
+
     let victim = cluster.follower().await;
     let gone = cluster.kill(victim).await;
     let writer = cluster.leader().await;
@@ -132,17 +139,20 @@ async fn follower_behind_the_purged_log_gets_a_snapshot() {
         cluster.must(writer, cluster.entry_of(&format!("entry-{i}"), 500)).await;
     }
     until("the log was purged", || cluster.node(writer).status().purged.is_some_and(|at| at > 300)).await;
+
     cluster.revive(victim, gone).await;
     until("the restarted node has caught up", || entry_exists(&cluster.node(victim).read_stale().0, "entry-599")).await;
     assert!(cluster.node(victim).counts().snapshots_installed > 0, "the node must have received a snapshot");
     cluster.must(victim, cluster.entry("after")).await;
     cluster.until_equal().await;
+
     // A peer has the audit records that the snapshot skipped.
     let missing = cluster.node(victim).archive().missing();
     let gap = missing.first().expect("the snapshot left a gap").clone();
     let from = cluster.running(writer).id;
     let records = cluster.node(victim).fetch_records(from, gap.start, gap.end - 1).await.unwrap().unwrap();
     assert_eq!(records.len() as u64, gap.end - gap.start);
+
     // The node also restarts from its own snapshot.
     let gone = cluster.kill(victim).await;
     cluster.revive(victim, gone).await;
@@ -155,13 +165,16 @@ async fn follower_behind_the_purged_log_gets_a_snapshot() {
 async fn log_that_contradicts_the_image_is_discarded() {
     let mut cluster = Cluster::of(1).await;
     let replaced = cluster.node(0).status();
+
     let gone = cluster.kill(0).await;
     cluster.revive(0, gone).await;
     cluster.must(0, cluster.entry("in-the-image")).await;
     assert!(cluster.node(0).status().term > replaced.term);
+
     cluster.node(0).shutdown().await.unwrap();
     let written = cluster.node(0).read_stale().0.applied();
     let gone = cluster.kill(0).await;
+
     let store = Store::open(&cluster.dir(gone.0, gone.1), cluster.header(gone.0), StoreOptions::default()).unwrap();
     let last = replaced.last.unwrap();
     store.log().truncate_after(Some(last)).unwrap();
@@ -170,6 +183,7 @@ async fn log_that_contradicts_the_image_is_discarded() {
     store.log().append((last + 1..written.index + 50).map(blank).collect(), Box::new(|_| {})).unwrap();
     store.log().save_committed(old(last)).unwrap();
     store.close().unwrap();
+
     cluster.revive(0, gone).await;
     cluster.must(0, cluster.entry("after")).await;
     let state = cluster.node(0).read().await.unwrap();
@@ -184,6 +198,7 @@ async fn joiner_gets_a_snapshot_and_becomes_a_voter() {
         cluster.must(0, cluster.entry(&format!("entry-{i}"))).await;
     }
     until("the log was purged", || cluster.node(0).status().purged.is_some_and(|at| at > 100)).await;
+
     let second = cluster.admit().await;
     // With only two organisations, there is one voter. So the second site is a learner.
     until("the second node is a learner", || {
@@ -193,6 +208,7 @@ async fn joiner_gets_a_snapshot_and_becomes_a_voter() {
     .await;
     until("the learner has the state", || entry_exists(&cluster.node(second).read_stale().0, "entry-299")).await;
     assert!(cluster.node(second).counts().snapshots_installed > 0, "the learner must have received a snapshot");
+
     let third = cluster.admit().await;
     cluster.until_voters(3).await;
     cluster.must(third, cluster.entry("by-the-third")).await;
@@ -230,6 +246,7 @@ async fn interrupted_snapshot_resumes() {
         cluster.must(0, cluster.entry_of(&format!("entry-{i}"), 60_000)).await;
     }
     until("the log was purged", || cluster.node(0).status().purged.is_some_and(|at| at > 100)).await;
+
     // Break the connection after more messages than the buffers on the way to a peer hold.
     cluster.node(0).tamper().break_snapshots(Some(16));
     let joiner = cluster.admit().await;
@@ -237,6 +254,7 @@ async fn interrupted_snapshot_resumes() {
     until("the transfer was resumed several times", || resumptions() > 1).await;
     cluster.must(0, cluster.entry("meanwhile")).await;
     until("the joiner has the state", || entry_exists(&cluster.node(joiner).read_stale().0, "entry-399")).await;
+
     let offsets = cluster.node(0).tamper().snapshot_offsets();
     // If the connection breaks before any data arrived, the transfer starts from the beginning.
     let resumed = offsets.iter().position(|offset| *offset > 0).unwrap();
@@ -312,6 +330,7 @@ async fn joiner_gets_the_log_after_a_voter_was_replaced() {
     let lost = cluster.running(victim).id;
     let _gone = cluster.kill(victim).await;
     let leader = cluster.leader().await;
+
     // The leader probes a new follower's log from the middle, at a multiple of eight. Place the change of voters there,
     // right after its basis, which the new follower cannot have applied.
     let last = |cluster: &Cluster| cluster.node(leader).status().last.unwrap();
@@ -320,6 +339,7 @@ async fn joiner_gets_the_log_after_a_voter_was_replaced() {
         written += 1;
         cluster.must(leader, cluster.entry(&format!("entry-{written}"))).await;
     }
+
     let change = last(&cluster) + 2;
     let replace = Command::Propose { action: Action::ReplaceVoter { lost } };
     cluster.must(0, cluster.coordinator.envelope(replace)).await;
@@ -328,6 +348,7 @@ async fn joiner_gets_the_log_after_a_voter_was_replaced() {
         written += 1;
         cluster.must(leader, cluster.entry(&format!("entry-{written}"))).await;
     }
+
     let new = cluster.admit().await;
     let leader = cluster.leader().await;
     cluster.must(leader, cluster.entry("after")).await;
@@ -341,6 +362,7 @@ async fn removed_node_cannot_return() {
     let lost = cluster.running(victim).id;
     let gone = cluster.kill(victim).await;
     cluster.leader().await;
+
     let replace = Command::Propose { action: Action::ReplaceVoter { lost } };
     cluster.must(0, cluster.coordinator.envelope(replace)).await;
     until("the replaced node is no longer a member", || {
@@ -352,6 +374,7 @@ async fn removed_node_cannot_return() {
     .await;
     let state = cluster.node(0).read().await.unwrap();
     assert_eq!(state.node(&lost).unwrap().value.standing, NodeStanding::Removed);
+
     // It returns with its disk and its certificate, and all nodes refuse it.
     cluster.revive(victim, gone).await;
     let before = cluster.node(0).status();
@@ -366,9 +389,11 @@ async fn watch_reports_each_change_once() {
     let node = cluster.node(0);
     let start = node.status().head.index;
     let mut watch = node.watch(start).unwrap();
+
     for i in 0..5 {
         cluster.must(0, cluster.entry(&format!("entry-{i}"))).await;
     }
+
     let mut seen = Vec::new();
     while seen.len() < 5 {
         seen.extend(watch.next().await.unwrap().unwrap().iter().map(|event| event.render()));
@@ -376,6 +401,7 @@ async fn watch_reports_each_change_once() {
     let names: Vec<_> = seen.iter().map(|event| event.resource.metadata.name.clone()).collect();
     assert_eq!(names, ["entry-0", "entry-1", "entry-2", "entry-3", "entry-4"]);
     assert!(seen.iter().all(|event| event.change == Change::Created));
+
     // A watch that resumes after the third event gets the fourth and the fifth.
     let mut resumed = node.watch(seen[2].index).unwrap();
     let again: Vec<_> = resumed.next().await.unwrap().unwrap().iter().map(|event| event.render()).collect();
@@ -434,6 +460,7 @@ async fn checkpoints_contain_heads_of_a_majority() {
     let mut cluster = Cluster::of(3).await;
     cluster.must(0, cluster.entry("last")).await;
     cluster.until_equal().await;
+
     // The last entry gets a checkpoint after a quiet period. Only a restart applies the shorter period.
     let mut gone = Vec::new();
     for index in 0..3 {
@@ -443,10 +470,12 @@ async fn checkpoints_contain_heads_of_a_majority() {
     for (index, gone) in gone.into_iter().enumerate() {
         cluster.revive(index, gone).await;
     }
+
     until("every node has a checkpoint", || {
         cluster.all().all(|running| !running.node.archive().checkpoints().unwrap().is_empty())
     })
     .await;
+
     let archive = cluster.node(0).archive();
     let index = archive.checkpoints().unwrap()[0];
     let heads: Vec<verbund_identity::SignedHead> =
@@ -458,6 +487,7 @@ async fn checkpoints_contain_heads_of_a_majority() {
 #[tokio::test(flavor = "multi_thread")]
 async fn rapid_writes_skip_no_checkpoint() {
     let mut cluster = Cluster::of(3).await;
+
     let mut gone = Vec::new();
     for index in 0..3 {
         gone.push(cluster.kill(index).await);
@@ -466,6 +496,7 @@ async fn rapid_writes_skip_no_checkpoint() {
     for (index, gone) in gone.into_iter().enumerate() {
         cluster.revive(index, gone).await;
     }
+
     cluster.leader().await;
     cluster.must(0, cluster.entry("first")).await;
     let first = cluster.node(0).read_stale().0.head().index;
@@ -473,6 +504,7 @@ async fn rapid_writes_skip_no_checkpoint() {
     for number in 0..16 {
         cluster.must(0, cluster.entry(&format!("rush-{number}"))).await;
     }
+
     let last = cluster.node(0).read_stale().0.head().index;
     let wanted: Vec<u64> = (first + 1..=last).filter(|index| index.is_multiple_of(4)).collect();
     assert!(wanted.len() >= 4, "{first} to {last}");
@@ -491,18 +523,21 @@ async fn site_without_inbound_connections_can_lead() {
     cluster.admit().await;
     let silent = cluster.admit_silent().await;
     cluster.until_voters(3).await;
+
     assert_eq!(cluster.running(silent).address, None);
     let state = cluster.node(0).read().await.unwrap();
     let routes = verbund_node::routes_of(&state, cluster.running(0).id, &std::collections::BTreeSet::new());
     assert!(routes[&cluster.running(silent).id].addresses.is_empty(), "the address of its API must not be dialled");
     cluster.must(silent, cluster.entry("from-within")).await;
     assert!(entry_exists(&cluster.node(0).read().await.unwrap(), "from-within"));
+
     // It can also lead: followers answer on connections that it opened.
     let leader = cluster.leader().await;
     cluster.node(leader).transfer_leader(cluster.running(silent).id).await;
     until("the node without an address leads", || cluster.node(silent).status().role == Role::Leader).await;
     cluster.must(0, cluster.entry("through-it")).await;
     assert!(entry_exists(&cluster.node(1).read().await.unwrap(), "through-it"));
+
     // Others can lead again as well, because it keeps connections open on which they call it.
     let other = cluster.running(0).id;
     cluster.node(silent).transfer_leader(other).await;
@@ -530,6 +565,7 @@ async fn follower_with_a_full_disk_pauses_until_there_is_space() {
     let cluster = Cluster::of(3).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
     cluster.until_equal().await;
+
     cluster.running(follower).free.store(1000, std::sync::atomic::Ordering::SeqCst);
     until("the follower has the alarm", || cluster.running(follower).has_alarm("low-disk")).await;
     let before = cluster.node(follower).status().head.index;
@@ -538,6 +574,7 @@ async fn follower_with_a_full_disk_pauses_until_there_is_space() {
     }
     let status = cluster.node(follower).status();
     assert!(status.head.index == before && status.role == Role::Follower, "{status:?}");
+
     // The others know that this follower cannot acknowledge entries.
     let said = |by: usize| {
         let of = cluster.running(follower).id;
@@ -548,6 +585,7 @@ async fn follower_with_a_full_disk_pauses_until_there_is_space() {
         (0..3).filter(|by| *by != follower).all(|by| said(by).is_some_and(|disk| disk.full))
     })
     .await;
+
     cluster.running(follower).free.store(u64::MAX, std::sync::atomic::Ordering::SeqCst);
     cluster.until_equal().await;
     assert!(entry_exists(&cluster.node(follower).read_stale().0, "entry-4"));
@@ -560,14 +598,17 @@ async fn leader_with_a_nearly_full_disk_hands_over() {
     let cluster = Cluster::of(3).await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
     cluster.until_equal().await;
+
     cluster.running(leader).free.store(LITTLE, SeqCst);
     until("the leader has the alarm", || cluster.running(leader).has_alarm("low-disk")).await;
     cluster.must(follower, cluster.entry("written")).await;
     assert_ne!(cluster.leader().await, leader);
+
     // It still receives the writes of others, because some space is reserved for the log.
     cluster.until_equal().await;
     let error = cluster.node(leader).submit(cluster.entry("no")).await.unwrap_err();
     assert!(matches!(error, SubmitError::LowDisk { .. }), "{error}");
+
     // If no node has free space, one of them keeps leading, so that reads still work.
     (0..3).for_each(|node| cluster.running(node).free.store(LITTLE, SeqCst));
     until("all nodes have the alarm", || (0..3).all(|node| cluster.running(node).has_alarm("low-disk"))).await;
@@ -583,6 +624,7 @@ async fn node_survives_a_failed_image_write() {
     let cluster = Cluster::found_with(timing).await;
     let Running { node, free, .. } = cluster.running(0);
     cluster.must(0, cluster.entry("before")).await;
+
     free.store(1000, std::sync::atomic::Ordering::SeqCst);
     let refused = async {
         for _ in 0..10 {
@@ -600,6 +642,7 @@ async fn node_survives_a_failed_image_write() {
         why = node.stopped() => panic!("the node has stopped: {why}"),
         () = refused => {}
     }
+
     cluster.must(0, cluster.entry("after")).await;
 }
 
@@ -654,6 +697,7 @@ async fn voter_that_misses_heartbeats_lags_without_a_write() {
 async fn concurrent_clients_at_all_nodes_succeed() {
     let cluster = std::sync::Arc::new(Cluster::of(3).await);
     let tasks = (0..3).flat_map(|node| (0..20).map(move |writer| (node, writer)));
+
     let tasks: Vec<_> = tasks
         .map(|(node, writer)| {
             let cluster = cluster.clone();
@@ -670,6 +714,7 @@ async fn concurrent_clients_at_all_nodes_succeed() {
     for task in tasks {
         task.await.unwrap();
     }
+
     cluster.until_equal().await;
     assert_eq!(cluster.node(0).read_stale().0.catalogue().count(), 600);
     for running in cluster.all() {

@@ -68,6 +68,7 @@ pub fn recovery(
         absence: Absence::Destroyed,
         seen: None,
     });
+
     let (number, predecessor) = after.unwrap_or((0, federation.id.0));
     let directive = Directive {
         v: 1,
@@ -85,6 +86,7 @@ pub fn recovery(
         }),
         accept_quorum_loss: true,
     };
+
     let signed = sign(cluster, &directive);
     (directive, signed)
 }

@@ -16,6 +16,7 @@ fn place_and_change(small: &mut Small, events: &[(usize, u8)]) {
         let plan = plan(&small.inventory, &request(&workload.name, Cause::Applied));
         small.inventory.put_placement(&plan.placement);
     }
+
     for (which, what) in events {
         let number = which % small.workloads.len();
         let workload = &mut small.workloads[number];
@@ -85,6 +86,7 @@ fn lose(small: &Small, site: &SiteName) -> SiteLoss {
     let hit = |workload: &&Workload| has(workload, CopyRole::Active) || has(workload, CopyRole::Standby);
     let mut hit: Vec<&Workload> = small.workloads.iter().filter(hit).collect();
     hit.sort_by_key(|workload| (Reverse(workload.spec.priority), workload.name.clone()));
+
     let after = without(small, site, &here, &hit);
     let requests: Vec<_> = hit.iter().map(|workload| request(&workload.name, Cause::Released)).collect();
     let (mut would_not_fit, mut without_standby) = (vec![], vec![]);
@@ -98,6 +100,7 @@ fn lose(small: &Small, site: &SiteName) -> SiteLoss {
             without_standby.push(workload.name.clone());
         }
     }
+
     let count = |role| u32::try_from(hit.iter().filter(|workload| has(workload, role)).count()).unwrap();
     SiteLoss {
         site: site.clone(),

@@ -70,6 +70,7 @@ fn check_in_berlin(change_state: impl Fn(&mut Inventory), demand: &str) -> Resul
     let text: crate::support::state::WorkloadText = serde_saphyr::from_str(demand).unwrap();
     inventory.put_workload(&text.workload(&name("fresh")));
     let exclusive = demand.contains("exclusive");
+
     let placement = Placement {
         workload: name("fresh"),
         epoch: 1,
@@ -80,6 +81,7 @@ fn check_in_berlin(change_state: impl Fn(&mut Inventory), demand: &str) -> Resul
         home: None,
         change: change(),
     };
+
     if !demand.contains("gpu") && !demand.contains("900") {
         assert_eq!(
             check(&inventory, &placement, NOW),
@@ -87,6 +89,7 @@ fn check_in_berlin(change_state: impl Fn(&mut Inventory), demand: &str) -> Resul
             "the placement must be valid before the state changes: {demand}"
         );
     }
+
     change_state(&mut inventory);
     check(&inventory, &placement, NOW)
 }
@@ -134,6 +137,7 @@ fn refuses_each_broken_rule_of_the_place() {
         (Rule::Capacity, plain, "clusters: {berlin-1: {site: berlin, foreign: {cpu: 97}}}"),
         (Rule::Lease, "{exclusive: guard}", "clusters: {berlin-1: {site: berlin, leaseOpen: false}}"),
     ];
+
     for (rule, demand, state) in cases {
         let refused = check_in_berlin(|inventory| put(inventory, state), demand);
         match (rule, &refused) {
@@ -151,12 +155,15 @@ fn refuses_each_broken_rule_of_the_place() {
 fn copies_must_leave_an_excluded_site() {
     let mut inventory = inventory();
     put(&mut inventory, "sites: {hamburg: {at: [53.5, 9.9], standing: excluded}}");
+
     for (workload, mode) in [("held", "exclusive"), ("wide", "parallel")] {
         let before = placement(&inventory, workload);
         let stays = check(&inventory, &before, NOW);
         assert!(matches!(stays, Err(Violation::Place { rule: Rule::Membership, .. })), "{mode}: {stays:?}");
+
         let plan = planned(&inventory, &request(workload, Cause::Excluded));
         assert!(plan.changed, "{mode}");
+
         let mut gone = plan.placement.clone();
         gone.copies.retain(|copy| copy.cluster != name("hamburg-1"));
         let vanished = check(&inventory, &gone, NOW);
@@ -165,6 +172,7 @@ fn copies_must_leave_an_excluded_site() {
             _ => assert_eq!(vanished, Ok(()), "a parallel copy may leave an excluded site without proof"),
         }
     }
+
     // The exclusion of its site does not end the lease, so the standby must not start yet.
     let mut early = placement(&inventory, "held");
     early.epoch = 4;
@@ -186,6 +194,7 @@ fn refuses_missing_evidence_consent_and_permission() {
         let refused = check_in_berlin(forget, &format!("{{evidence: [{kind}]}}"));
         assert!(matches!(refused, Err(Violation::Place { rule: found, .. }) if found == rule), "{refused:?}");
     }
+
     let workload = |text: &str| serde_saphyr::from_str::<crate::support::state::WorkloadText>(text).unwrap();
     let demand =
         |inventory: &mut Inventory, text: &str| inventory.put_workload(&workload(text).workload(&name("fresh")));
@@ -193,6 +202,7 @@ fn refuses_missing_evidence_consent_and_permission() {
     assert!(matches!(elsewhere, Err(Violation::Place { rule: Rule::AllowedSites, .. })), "{elsewhere:?}");
     let unconsented = check_in_berlin(|inventory| demand(inventory, "{customer: bezirk}"), "{}");
     assert!(matches!(unconsented, Err(Violation::Place { rule: Rule::Consent, .. })), "{unconsented:?}");
+
     let scoped = "{kinds: [v1/Service, rbac.authorization.k8s.io/v1/ClusterRole]}";
     let unlisted = check_in_berlin(|inventory| demand(inventory, scoped), "{}");
     assert!(matches!(unlisted, Err(Violation::Place { rule: Rule::ClusterKinds, .. })), "{unlisted:?}");
@@ -268,13 +278,16 @@ fn refuses_activation_before_the_old_copy_stopped() {
     early.copies = vec![copy("hamburg-1", CopyRole::Stopping, 3, 1), copy("muenchen-1", CopyRole::Active, 4, 1)];
     let refused = check(&inventory, &early, NOW);
     assert!(matches!(refused, Err(Violation::NotFenced(_))), "the lease is open: {refused:?}");
+
     let vanished = check_after_failover(|placement| placement.copies.retain(|copy| copy.role != CopyRole::Stopping));
     assert!(matches!(vanished, Err(Violation::Vanished(_))), "{vanished:?}");
+
     let two = check_after_failover(|placement| {
         let stopping = placement.copies.iter_mut().find(|copy| copy.role == CopyRole::Stopping).unwrap();
         stopping.role = CopyRole::Active;
     });
     assert!(matches!(two, Err(Violation::TooManyActive { .. })), "{two:?}");
+
     let demoted = check_after_failover(|placement| {
         let stopping = placement.copies.iter_mut().find(|copy| copy.role == CopyRole::Stopping).unwrap();
         stopping.role = CopyRole::Standby;
@@ -306,14 +319,18 @@ fn refuses_surplus_copies_and_shared_sites() {
         let placement = Placement { copies, epoch, ..placement(&inventory, "wide") };
         check(&inventory, &placement, NOW)
     };
+
     let old = || vec![copy("hamburg-1", CopyRole::Active, 1, 0), copy("muenchen-1", CopyRole::Active, 2, 0)];
     assert_eq!(wide(old(), 2), Ok(()));
+
     let mut three = old();
     three.insert(0, copy("berlin-1", CopyRole::Active, 3, 0));
     assert!(matches!(wide(three, 3), Err(Violation::TooManyActive { found: 3, wanted: 2 })));
+
     let mut unasked = old();
     unasked.insert(0, copy("berlin-1", CopyRole::Standby, 0, 0));
     assert!(matches!(wide(unasked, 2), Err(Violation::TooManyStandbys { .. })));
+
     let close = vec![
         copy("berlin-1", CopyRole::Active, 3, 0),
         copy("berlin-2", CopyRole::Active, 4, 0),
@@ -321,15 +338,19 @@ fn refuses_surplus_copies_and_shared_sites() {
         copy("muenchen-1", CopyRole::Stopping, 2, 0),
     ];
     assert!(matches!(wide(close, 4), Err(Violation::SameSite(_))));
+
     let mut invented = old();
     invented.insert(0, copy("berlin-1", CopyRole::Stopping, 0, 0));
     assert!(matches!(wide(invented, 2), Err(Violation::NothingToStop(_))));
+
     let mut nowhere = old();
     nowhere.insert(0, copy("atlantis", CopyRole::Active, 3, 0));
     nowhere[1].role = CopyRole::Stopping;
     assert!(matches!(wide(nowhere, 3), Err(Violation::UnknownCluster(_))));
+
     let none: Vec<PlacedCopy> = old().into_iter().map(|copy| PlacedCopy { role: CopyRole::Stopping, ..copy }).collect();
     assert_eq!(wide(none, 2), Err(Violation::Waiting));
+
     let unknown = Placement { workload: name("unknown"), ..placement(&inventory, "wide") };
     let unknown_name: WorkloadName = name("unknown");
     assert_eq!(check(&inventory, &unknown, NOW), Err(Violation::UnknownWorkload(unknown_name)));
@@ -361,10 +382,12 @@ fn held_workload_moves_only_in_a_maintenance_window() {
         let nvme: crate::support::state::WorkloadText = serde_saphyr::from_str(&text).unwrap();
         inventory.put_workload(&nvme.workload(&name(workload)));
     }
+
     for workload in ["held", "wide"] {
         let before = placement(&inventory, workload);
         let free = planned(&inventory, &request(workload, Cause::Room));
         assert_ne!(free.placement.copies, before.copies, "control: the workload moves if it is not held back");
+
         let held = planned(&inventory, &Request { held: true, ..request(workload, Cause::Room) });
         assert_eq!(held.placement.waiting, Some(Waiting::Window));
         let active = |placement: &Placement| {
@@ -372,6 +395,7 @@ fn held_workload_moves_only_in_a_maintenance_window() {
         };
         assert!(active(&held.placement).iter().all(|copy| active(&before).contains(copy)));
         assert!(held.report.lacks.iter().all(|lack| *lack != verbund_planner::Lack::Active));
+
         let mut stopped = held.placement;
         stopped.copies.retain(|copy| copy.role != CopyRole::Active);
         for copy in &before.copies {

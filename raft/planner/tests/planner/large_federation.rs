@@ -11,9 +11,11 @@ use verbund_planner::{check, plan_batch};
 fn places_100_000_workloads_within_limits() {
     let mut inventory = federation(250, 1000, false);
     let requests = fill(&mut inventory, 100_000, false);
+
     let begun = CpuTime::now();
     let plans = plan_batch(&inventory, &requests);
     let took = begun.elapsed();
+
     let placed = plans.iter().filter(|plan| plan.report.lacks.is_empty()).count();
     for (number, plan) in plans.iter().enumerate() {
         // The checker takes about as long as the planner, so it checks only some plans.
@@ -22,6 +24,7 @@ fn places_100_000_workloads_within_limits() {
         }
         inventory.put_placement(&plan.placement);
     }
+
     assert_eq!(placed, 100_000, "every workload must be placed");
     assert!(took < Duration::from_secs(30), "{took:?}");
     if let Some(most) = most_memory() {

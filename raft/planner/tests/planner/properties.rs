@@ -39,6 +39,7 @@ enum Event {
 
 fn event() -> impl Strategy<Value = Event> {
     let (w, c, s) = (0..WORKLOADS, 0..CLUSTERS, 0..SITES);
+
     prop_oneof![
         8 => (w.clone(), 0..10_usize, prop::option::of(c.clone()))
             .prop_map(|(workload, cause, target)| Event::Plan { workload, cause, target }),
@@ -209,11 +210,13 @@ impl World {
             1 => VoterFinding::Unreachable { site: site_name(which % SITES), presence: 1 },
             _ => VoterFinding::Returned { site: site_name(which % SITES), presence: 1 },
         };
+
         if let VoterFinding::Unreachable { site, .. } | VoterFinding::Returned { site, .. } = &finding {
             let lost = matches!(finding, VoterFinding::Unreachable { .. });
             self.inventory.put_presence(&Presence { site: site.clone(), number: 1, lost });
             self.sites.get_mut(site).unwrap().lost = lost;
         }
+
         let names = lost(&self.inventory, &finding);
         let cause = Cause::Verdict { index: 1 };
         let requests: Vec<Request> = names.iter().map(|name| request(name, cause.clone(), None)).collect();

@@ -248,12 +248,14 @@ mod tests {
         let mut writer = BatchWriter::default();
         let (at, length) = sample(&mut writer);
         let (bytes, checksum) = writer.finish(7, 11, 13);
+
         assert_eq!(bytes.len() % ALIGN, 0);
         let head = Head::read(bytes).unwrap();
         assert_eq!((head.commit, head.previous, head.checksum()), (11, 13, checksum));
         let whole = &bytes[..HEADER + head.frames];
         assert!(head.matches(7, whole));
         assert!(!head.matches(8, whole), "a batch of another segment must not match");
+
         let mut frames = Vec::new();
         each_frame(whole, |frame| {
             frames.push(frame);
@@ -270,6 +272,7 @@ mod tests {
             Frame::Append { id: id(5), at, length },
         ];
         assert_eq!(frames, expected);
+
         let encoded = &bytes[at as usize..at as usize + length as usize];
         assert_eq!(LogRecord::decode(5, encoded).unwrap().payload, Bytes::from_static(b"x"));
     }

@@ -107,11 +107,13 @@ fn incomplete_last_record_is_removed_and_rewritten() {
     store.archive().start_at(1).unwrap();
     fill(store.archive(), 1..14);
     store.close().unwrap();
+
     let path = segment_files(dir.path(), "open").remove(0);
     let whole = fs::read(&path).unwrap();
     let finished = fs::read(segment_files(dir.path(), "seg").remove(0)).unwrap();
     let record = 8 + entry(10).len();
     let start = 28 + 8 + entry(9).len();
+
     for cut in 0..whole.len() {
         fs::write(&path, &whole[..cut]).unwrap();
         let store = open_small(dir.path());
@@ -119,8 +121,10 @@ fn incomplete_last_record_is_removed_and_rewritten() {
             cut if cut < 28 + 8 + entry(9).len() => 9,
             cut => 10 + ((cut - start) / record) as u64,
         };
+
         assert_eq!(store.archive().next(), Some(expected), "cut to {cut} bytes");
         assert_eq!(store.archive().archived_upto(), Some(expected - 1));
+
         for index in 1..14 {
             store.archive().append(index, &entry(index)).unwrap();
         }
@@ -128,6 +132,7 @@ fn incomplete_last_record_is_removed_and_rewritten() {
         store.close().unwrap();
         assert_eq!(fs::read(&path).unwrap(), whole, "the rewritten file must be identical");
     }
+
     assert_eq!(fs::read(segment_files(dir.path(), "seg").remove(0)).unwrap(), finished);
 }
 
@@ -138,12 +143,15 @@ fn crash_while_finishing_a_segment_is_repaired() {
     store.archive().start_at(1).unwrap();
     fill(store.archive(), 1..9);
     store.close().unwrap();
+
     let finished = segment_files(dir.path(), "seg").remove(0);
     let whole = fs::read(&finished).unwrap();
     let open = finished.with_extension("open");
+
     for cut in [whole.len(), whole.len() - 1, whole.len() - 36, whole.len() - 40] {
         fs::remove_file(&finished).unwrap();
         fs::write(&open, &whole[..cut]).unwrap();
+
         let store = open_small(dir.path());
         for index in 1..9 {
             store.archive().append(index, &entry(index)).unwrap();
@@ -184,14 +192,17 @@ fn gap_after_a_snapshot_can_be_filled() {
     fill(store.archive(), 13..15);
     store.archive().start_at(30).unwrap();
     fill(store.archive(), 30..35);
+
     assert_eq!(store.archive().missing(), [11..13, 15..30]);
     let before_gap: Vec<_> = store.archive().read(9..40).unwrap().collect();
     assert!(matches!(before_gap.last(), Some(Err(ArchiveError::Missing { from: 11, before: 13 }))));
     assert_eq!(before_gap.len(), 3, "9, 10, and the gap");
+
     store.close().unwrap();
     let store = open_small(dir.path());
     assert_eq!(store.archive().missing(), [11..13, 15..30]);
     fill(store.archive(), 35..36);
+
     for range in [11..13, 15..30] {
         store.archive().fill(range.start, &entries(range)).unwrap();
     }
@@ -211,14 +222,17 @@ fn fill_accepts_only_missing_records() {
     new.archive().start_at(30).unwrap();
     fill(new.archive(), 30..35);
     assert_eq!(new.archive().gaps(), [0..13, 15..30]);
+
     for (first, range) in [(12, 12..14), (15, 15..31), (30, 30..31), (40, 40..41)] {
         let refused = new.archive().fill(first, &entries(range.clone())).unwrap_err();
         assert!(matches!(refused, ArchiveError::OutOfOrder { .. }), "{range:?}");
     }
+
     for range in [0..5, 15..30, 5..13] {
         new.archive().fill(range.start, &entries(range)).unwrap();
     }
     assert_eq!(new.archive().gaps(), []);
+
     // Appending continues as before, and the filled records survive a restart.
     fill(new.archive(), 35..36);
     assert_eq!(read(new.archive(), 0..99), (0..36).collect::<Vec<_>>());
@@ -226,6 +240,7 @@ fn fill_accepts_only_missing_records() {
     let new = open_small(behind.path());
     assert_eq!(new.archive().gaps(), []);
     assert_eq!(read(new.archive(), 0..99), (0..36).collect::<Vec<_>>());
+
     let segment = "archive/00000000000000000017-00000000000000000024.seg";
     let [filled, original] = [&behind, &founder].map(|dir| fs::read(dir.path().join(segment)).unwrap());
     assert_eq!(filled, original, "a filled segment must equal the founder's");
@@ -280,6 +295,7 @@ fn retention_removes_whole_segments_but_never_the_last() {
     for index in [8, 16, 24] {
         store.archive().put_checkpoint(index, b"signed").unwrap();
     }
+
     store.archive().retain_from(16).unwrap();
     assert_eq!(read(store.archive(), 9..99), (9..25).collect::<Vec<_>>());
     assert_eq!(
@@ -287,9 +303,11 @@ fn retention_removes_whole_segments_but_never_the_last() {
         [8, 16, 24],
         "the checkpoint at 8 must stay with the segment from 9"
     );
+
     store.archive().retain_from(1000).unwrap();
     assert_eq!(read(store.archive(), 17..99), (17..25).collect::<Vec<_>>());
     assert_eq!(store.archive().checkpoints().unwrap(), [16, 24]);
+
     drop(store);
     let store = open_small(dir.path());
     assert_eq!(store.archive().next(), Some(25), "the archive must continue after its last record");

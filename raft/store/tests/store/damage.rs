@@ -87,29 +87,34 @@ fn control_ignored_sync_failure_loses_a_record() {
 #[test]
 fn acknowledged_records_survive_power_loss() {
     let (mut outcomes, mut with_commit) = (BTreeSet::new(), 0);
+
     for seed in 0..80 {
         let dir = tempfile::tempdir().unwrap();
         let disk = FaultDisk::new();
         let store = Store::create(dir.path(), header(), with_fault(&disk)).unwrap();
         append(store.log(), records(1, 0..5)).unwrap();
         store.log().save_vote(b"promised").unwrap();
+
         disk.power_off_at_sync(1);
         // Fills three sectors. Each may have reached the disk or not.
         append(store.log(), records(1, 5..27)).unwrap_err();
         // Spread the seed over all bits, because small seeds produce similar results.
         let lost = after_power_loss(&disk, dir.path(), u64::wrapping_mul(seed, 0x9e37_79b9_7f4a_7c15));
         outcomes.insert(sectors_that_differ(&log_file(dir.path()), &log_file(lost.path())));
+
         let reopened = open(lost.path()).unwrap();
         let seen = all(reopened.log());
         assert!(seen == records(1, 0..5) || seen == records(1, 0..27), "seed {seed}: {} records", seen.len());
         with_commit += usize::from(seen.len() == 27);
         assert_eq!(reopened.log().vote().unwrap().as_deref(), Some(&b"promised"[..]));
+
         // A new commit replaces the torn one completely.
         let next = seen.len() as u64;
         append(reopened.log(), records(2, next..next + 1)).unwrap();
         let again = copy_of(lost.path());
         assert_eq!(all(open(again.path()).unwrap().log()), [seen, records(2, next..next + 1)].concat());
     }
+
     assert!(outcomes.len() >= 6, "only {} different outcomes were tried", outcomes.len());
     assert!((1..80).contains(&with_commit), "the interrupted commit survived {with_commit} of 80 times");
 }
@@ -150,12 +155,14 @@ fn sectors_that_differ(one: &std::path::Path, other: &std::path::Path) -> Vec<us
 #[test]
 fn power_loss_between_files_keeps_acknowledged_records() {
     let mut with_files = BTreeSet::new();
+
     for (at_sync, seed) in (1..=16).flat_map(|at_sync| (0..4).map(move |seed| (at_sync, seed))) {
         let dir = tempfile::tempdir().unwrap();
         let disk = FaultDisk::new();
         let options = StoreOptions { segment_bytes: 2048, ..with_fault(&disk) };
         let store = Store::create(dir.path(), header(), options).unwrap();
         store.log().save_vote(b"promised").unwrap();
+
         disk.power_off_at_sync(at_sync);
         let mut next = 0;
         while append(store.log(), records(1, next..next + 10)).is_ok() {
@@ -163,11 +170,13 @@ fn power_loss_between_files_keeps_acknowledged_records() {
         }
         let lost = after_power_loss(&disk, dir.path(), seed);
         with_files.insert(log_files(lost.path()).len());
+
         let reopened = open(lost.path()).unwrap();
         let seen = all(reopened.log());
         assert!(seen == records(1, 0..next) || seen == records(1, 0..next + 10), "{at_sync} {seed}: {}", seen.len());
         assert_eq!(reopened.log().vote().unwrap().as_deref(), Some(&b"promised"[..]));
     }
+
     assert!(with_files.len() > 3, "only {with_files:?} files");
 }
 
@@ -230,11 +239,13 @@ fn commit_number_reveals_a_damaged_last_commit() {
         append(store.log(), records(1, 0..3)).unwrap();
         append(store.log(), records(1, 3..4)).unwrap();
         store.close().unwrap();
+
         let path = log_file(dir.path());
         let mut bytes = fs::read(&path).unwrap();
         let last = (0..bytes.len()).rev().find(|at| bytes[*at] != 0).unwrap();
         bytes[last] ^= 1;
         fs::write(&path, bytes).unwrap();
+
         if with_number {
             assert!(matches!(open(dir.path()).map(|_| ()).unwrap_err(), OpenError::RolledBack { .. }));
         } else {
@@ -271,6 +282,7 @@ fn full_disk_stops_the_store_without_losses() {
         let calls = watch_fatal(&mut options);
         let store = Store::create(dir.path(), header(), options).unwrap();
         append(store.log(), records(1, 0..3)).unwrap();
+
         disk.short_write(nth);
         let mut next = 3;
         while append(store.log(), records(1, next..next + 1)).is_ok() {
@@ -278,6 +290,7 @@ fn full_disk_stops_the_store_without_losses() {
             assert!(next < 100, "the disk never became full");
         }
         drop(store);
+
         assert_eq!(calls.lock().unwrap().len(), 1);
         let seen = all(open(dir.path()).unwrap().log());
         assert!(seen == records(1, 0..next) || seen == records(1, 0..next + 1));
@@ -291,6 +304,7 @@ fn damaged_bytes_are_detected_or_harmless() {
     store.log().save_vote(b"a vote").unwrap();
     append(store.log(), records(1, 0..40)).unwrap();
     store.close().unwrap();
+
     let whole = fs::read(log_file(dir.path())).unwrap();
     let mut refused = 0;
     // Every bit of the file's first bytes, and a sample of the rest, with more positions in the used part.
@@ -298,6 +312,7 @@ fn damaged_bytes_are_detected_or_harmless() {
     let unused = (64..whole.len()).filter(|position| whole[*position] == 0).step_by(100_003);
     let whole_header = (0..64).flat_map(|position| (0..8).map(move |bit| (position, bit)));
     let sample = in_use.chain(unused).map(|position| (position, position % 8));
+
     for (position, bit) in whole_header.chain(sample) {
         let mut damaged = whole.clone();
         damaged[position] ^= 1 << bit;
@@ -317,6 +332,7 @@ fn damaged_bytes_are_detected_or_harmless() {
             }
         }
     }
+
     assert!(refused > 100, "only {refused} damaged files were refused");
 }
 
@@ -330,12 +346,14 @@ fn damaged_record_stops_the_running_store() {
     append(store.log(), records(1, 0..200)).unwrap();
     store.log().flush().unwrap();
     assert_eq!(all(store.log()).len(), 200);
+
     let file = fs::read(log_file(dir.path())).unwrap();
     let needle = record(1, 17).payload;
     let positions = file.windows(needle.len()).enumerate().filter(|(_, window)| *window == needle);
     for (position, _) in positions {
         disk.flip_on_read(position as u64, 4);
     }
+
     assert_eq!(store.log().read(0..200, usize::MAX), Err(StoreFailure::Damaged { index: 17 }));
     assert_eq!(*calls.lock().unwrap(), [StoreFailure::Damaged { index: 17 }]);
     assert!(
@@ -350,15 +368,18 @@ fn interrupted_log_copy_is_repeated() {
     let disk = FaultDisk::new();
     let store = Store::create(dir.path(), header(), with_fault(&disk)).unwrap();
     append(store.log(), records(1, 0..3)).unwrap();
+
     disk.fail_sync(1);
     append(store.log(), records(1, 3..4)).unwrap_err();
     drop(store);
+
     // The disk fails again while the copy is synced, and there is an incomplete copy of a killed process.
     for nth in 1..=2 {
         fs::write(dir.path().join("log.copy"), b"half a copy").unwrap();
         disk.fail_plain_sync(nth);
         Store::open(dir.path(), header(), with_fault(&disk)).map(|_| ()).unwrap_err();
     }
+
     let store = Store::open(dir.path(), header(), with_fault(&disk)).unwrap();
     let seen = all(store.log());
     assert!(seen.starts_with(&records(1, 0..3)));
@@ -373,9 +394,11 @@ fn damaged_log_is_not_copied() {
     let disk = FaultDisk::new();
     let store = Store::create(dir.path(), header(), with_fault(&disk)).unwrap();
     append(store.log(), records(1, 0..3)).unwrap();
+
     disk.fail_sync(1);
     append(store.log(), records(1, 3..4)).unwrap_err();
     drop(store);
+
     let path = log_file(dir.path());
     let mut bytes = fs::read(&path).unwrap();
     let needle = record(1, 1).payload;
@@ -385,6 +408,7 @@ fn damaged_log_is_not_copied() {
         bytes[position] ^= 1;
     }
     fs::write(&path, bytes).unwrap();
+
     for _ in 0..2 {
         let error = open(dir.path()).map(|_| ()).unwrap_err();
         assert!(matches!(error, OpenError::Damaged { .. } | OpenError::DamagedLog { .. }), "{error}");
@@ -401,6 +425,7 @@ fn failed_sync_of_archive_or_image_stops_the_store() {
         let store = Store::create(dir.path(), header(), options).unwrap();
         store.archive().start_at(1).unwrap();
         store.archive().append(1, b"one").unwrap();
+
         let failed = if image {
             disk.image().fail_sync(1);
             store.image().write(1, [(b"row".to_vec(), Some(b"1".to_vec()))]).is_err()
@@ -408,6 +433,7 @@ fn failed_sync_of_archive_or_image_stops_the_store() {
             disk.fail_plain_sync(1);
             store.archive().sync().is_err()
         };
+
         assert!(failed);
         assert_eq!(calls.lock().unwrap().len(), 1);
         assert!(matches!(store.log().save_vote(b"v"), Err(StoreFailure::Poisoned { .. })));

@@ -19,10 +19,12 @@ fn commit_and_refresh_measure_free_space() {
     };
     let store = Store::create(dir.path(), header(), options).unwrap();
     assert!(!store.is_low());
+
     free.store(999, Ordering::SeqCst);
     assert!(!store.is_low(), "`is_low` must not measure the free space");
     append(store.log(), records(1, 0..1)).unwrap();
     assert!(store.is_low(), "a commit must measure the free space, and still write");
+
     free.store(5_000, Ordering::SeqCst);
     assert!(!store.disk().refresh());
     assert!(!store.is_low());

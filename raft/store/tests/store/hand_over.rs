@@ -85,22 +85,26 @@ fn interrupted_hand_over_can_be_repeated() {
         let before: Vec<_> = log_files(dir.path()).into_iter().map(|path| (fs::read(&path).unwrap(), path)).collect();
         let marker = fs::read(dir.path().join("node.header")).unwrap();
         let sidecar = fs::read(dir.path().join("log.state")).unwrap();
+
         hand_over(dir.path(), &founding(41)).unwrap();
         fs::write(dir.path().join("node.header"), marker).unwrap();
         fs::write(dir.path().join("log.state"), sidecar).unwrap();
         if !old_files_are_gone {
             before.iter().for_each(|(bytes, path)| fs::write(path, bytes).unwrap());
         }
+
         let halfway = open(dir.path()).map(|_| ()).unwrap_err();
         assert!(
             matches!(halfway, OpenError::WrongHeader { .. }),
             "the old node id must not open a half-finished hand-over: {halfway}"
         );
+
         // Only the same record can complete it.
         assert!(hand_over(dir.path(), &founding(42)).is_err());
         hand_over(dir.path(), &founding(41)).unwrap();
         check(dir.path());
     }
+
     // Interrupted before the new file got its name.
     let dir = tempfile::tempdir().unwrap();
     filled(dir.path());

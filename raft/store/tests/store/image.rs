@@ -69,17 +69,20 @@ fn reader_can_stop_early() {
 #[test]
 fn writes_are_atomic_under_power_loss() {
     let mut seen = std::collections::BTreeSet::new();
+
     for (at_sync, seed) in (1..=12).flat_map(|at_sync| (0..5).map(move |seed| (at_sync, seed))) {
         let dir = tempfile::tempdir().unwrap();
         let disk = FaultDisk::new();
         let mut options = with_fault(&disk);
         let fatal = watch_fatal(&mut options);
         let store = Store::create(dir.path(), header(), options).unwrap();
+
         disk.image().power_off_at_sync(at_sync);
         let written = (1..).take_while(|number| write(store.image(), *number).is_ok()).count() as u64;
         assert_eq!(fatal.lock().unwrap().len(), 1, "a store that cannot write must stop");
         drop(store);
         lose_power(&disk.image(), dir.path(), "state.redb", seed);
+
         let found = rows(open(dir.path()).unwrap().image());
         assert!(
             found == state(written) || found == state(written + 1),
@@ -87,6 +90,7 @@ fn writes_are_atomic_under_power_loss() {
         );
         seen.insert(written);
     }
+
     assert!(seen.len() > 3, "the power was lost only after {seen:?} writes");
 }
 
@@ -98,11 +102,13 @@ fn damaged_or_missing_image_is_refused() {
     append(store.log(), records(1, 0..3)).unwrap();
     store.log().purge(id(1, 1)).unwrap();
     store.close().unwrap();
+
     let path = dir.path().join("state.redb");
     let whole = fs::read(&path).unwrap();
     let at = whole.windows(3000).position(|bytes| bytes.iter().all(|byte| *byte == 7)).unwrap();
     let mut damaged = whole.clone();
     damaged[at] ^= 1;
+
     for wrong in [Some(&damaged[..]), Some(b""), Some(b"no database"), None] {
         match wrong {
             Some(wrong) => fs::write(&path, wrong).unwrap(),
@@ -111,6 +117,7 @@ fn damaged_or_missing_image_is_refused() {
         let refused = open(dir.path()).map(|_| ()).unwrap_err();
         assert!(matches!(refused, OpenError::Image { .. }), "{refused}");
     }
+
     fs::write(&path, whole).unwrap();
     assert_eq!(rows(open(dir.path()).unwrap().image()), state(7), "control: an undamaged image opens");
 }
@@ -135,9 +142,11 @@ fn image_leaves_disk_space_for_the_log() {
     let options = StoreOptions { low_water: 1 << 30, free_space, ..StoreOptions::default() };
     let store = Store::create(dir.path(), header(), options).unwrap();
     write(store.image(), 1).unwrap();
+
     free.store(1 << 29, Ordering::SeqCst);
     let refused = write(store.image(), 2);
     assert!(matches!(refused, Err(ImageError::NoRoom { free: 0x2000_0000 })), "{refused:?}");
+
     // The same happens if the space runs out during a write.
     free.store(1 << 40, Ordering::SeqCst);
     let rest = (0..2000_u64).map(|number| {
@@ -149,6 +158,7 @@ fn image_leaves_disk_space_for_the_log() {
     assert!(matches!(store.image().write(1, rest), Err(ImageError::NoRoom { .. })));
     assert_eq!(rows(store.image()), state(1), "a refused write must not change the image");
     append(store.log(), records(1, 0..1)).unwrap();
+
     free.store(1 << 40, Ordering::SeqCst);
     write(store.image(), 2).unwrap();
     assert_eq!(rows(store.image()), state(2));

@@ -43,6 +43,7 @@ fn committed_id_is_never_durable_before_its_record() {
     let store = create(dir.path());
     let (gate, wait) = channel::<()>();
     store.log().append(records(1, 0..1), Box::new(move |_| wait.recv().unwrap())).unwrap();
+
     // Two large records fill a commit, so the third is in the next one.
     let large = |index| LogRecord { id: id(1, index), payload: vec![0; 5 << 20].into() };
     let (left_behind, copies) = channel();
@@ -52,10 +53,12 @@ fn committed_id_is_never_durable_before_its_record() {
     store.log().append(vec![large(2)], Box::new(move |_| left_behind.send(copy_of(&from)).unwrap())).unwrap();
     store.log().append(vec![large(3)], Box::new(|_| {})).unwrap();
     store.log().save_committed(id(1, 3)).unwrap();
+
     gate.send(()).unwrap();
     let killed = open(copies.recv().unwrap().path()).unwrap();
     assert_eq!(killed.log().last().unwrap(), Some(id(1, 2)), "the copy must have been taken between two commits");
     assert_eq!(killed.log().committed().unwrap(), Some(id(1, 1)));
+
     store.close().unwrap();
     assert_eq!(open(dir.path()).unwrap().log().committed().unwrap(), Some(id(1, 3)));
 }
@@ -98,17 +101,20 @@ fn completely_truncated_log_reopens() {
     for index in 0..20 {
         append(store.log(), records(1, index..index + 1)).unwrap();
     }
+
     store.log().truncate_after(None).unwrap();
     store.log().flush().unwrap();
     assert!(log_files(dir.path()).len() > 1, "the log must have several files");
     store.close().unwrap();
     let store = Store::open(dir.path(), header(), options()).unwrap();
     assert_eq!(store.log().last().unwrap(), None);
+
     // The first record is now in a later file, but the first file is still needed.
     append(store.log(), records(2, 0..3)).unwrap();
     store.close().unwrap();
     let store = Store::open(dir.path(), header(), options()).unwrap();
     assert_eq!(all(store.log()), records(2, 0..3));
+
     let before = log_files(dir.path()).len();
     store.log().purge(id(2, 1)).unwrap();
     store.log().flush().unwrap();
@@ -124,6 +130,7 @@ fn queued_appends_share_a_commit_in_order() {
     let store = create(dir.path());
     let (gate, wait) = channel::<()>();
     let order = Arc::new(Mutex::new(Vec::new()));
+
     // The first callback blocks the writer thread until everything else is queued.
     store.log().append(records(1, 0..1), Box::new(move |_| wait.recv().unwrap())).unwrap();
     for index in 1..=100 {
@@ -134,7 +141,9 @@ fn queued_appends_share_a_commit_in_order() {
         });
         store.log().append(records(1, index..index + 1), done).unwrap();
     }
+
     assert_eq!(all(store.log()).len(), 101, "reads must include queued records");
+
     gate.send(()).unwrap();
     store.log().flush().unwrap();
     assert_eq!(*order.lock().unwrap(), (1..=100).collect::<Vec<_>>());
@@ -151,6 +160,7 @@ fn queued_records_are_readable_without_a_cache() {
     let (first_gate, first_wait) = channel::<()>();
     let (second_gate, second_wait) = channel::<()>();
     let (reached, at_second) = channel();
+
     store.log().append(records(1, 0..1), Box::new(move |_| first_wait.recv().unwrap())).unwrap();
     // Large enough to fill a commit.
     let large = LogRecord { id: id(1, 1), payload: vec![1; 8 << 20].into() };
@@ -160,10 +170,12 @@ fn queued_records_are_readable_without_a_cache() {
     });
     store.log().append(vec![large.clone()], done).unwrap();
     store.log().append(records(1, 2..4), Box::new(|_| {})).unwrap();
+
     first_gate.send(()).unwrap();
     at_second.recv().unwrap();
     assert_eq!(store.log().stats().records, 2, "the last two are still queued");
     assert_eq!(all(store.log()), [records(1, 0..1), vec![large], records(1, 2..4)].concat());
+
     second_gate.send(()).unwrap();
     store.log().flush().unwrap();
 }
@@ -288,12 +300,14 @@ fn purged_files_are_removed_and_ignored_if_they_reappear() {
     }
     let before = log_files(dir.path());
     let oldest = std::fs::read(&before[0]).unwrap();
+
     store.log().purge(id(1, 30)).unwrap();
     store.log().flush().unwrap();
     let after = log_files(dir.path());
     assert!(after.len() < before.len() && after.len() > 1, "{} then {}", before.len(), after.len());
     assert_eq!(all(store.log()), records(1, 31..40), "records must be readable from the files");
     store.close().unwrap();
+
     // A power loss can restore the name of a removed file.
     std::fs::write(&before[0], oldest).unwrap();
     let store = Store::open(dir.path(), header(), options()).unwrap();

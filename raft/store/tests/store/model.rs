@@ -78,6 +78,7 @@ fn run(steps: Vec<Step>, cache_bytes: usize, segment_bytes: u64) {
     let options = || StoreOptions { cache_bytes, segment_bytes, ..StoreOptions::default() };
     let mut store = Store::create(dir.path(), header(), options()).unwrap();
     let mut model = Model { term: 1, ..Model::default() };
+
     for step in steps {
         match step {
             Step::Append { count, bytes } => {
@@ -132,6 +133,7 @@ fn run(steps: Vec<Step>, cache_bytes: usize, segment_bytes: u64) {
                 continue;
             }
         }
+
         check(&store, &model);
     }
 }

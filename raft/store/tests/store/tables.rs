@@ -152,10 +152,12 @@ fn formats_2_and_3_open_with_equal_rows() {
 fn released_format_4_directory_opens() {
     let dir = of_format(4);
     let store = open_old(dir.path(), StoreOptions::default()).unwrap();
+
     let log = all(store.log());
     assert_eq!((log.first().unwrap().id.index, log.last().unwrap().id.index), (0, 64));
     let records = store.archive().read(0..65).unwrap().map(Result::unwrap).count();
     assert_eq!(records, 65);
+
     let mut rows = 0;
     let count = |_: &[u8], version, _: &[u8]| {
         rows += u32::from(version == 1);
@@ -163,12 +165,14 @@ fn released_format_4_directory_opens() {
     };
     store.image().read(count).unwrap();
     assert_eq!(rows, 148);
+
     let tables = everything(&store);
     let keys = |name: &str| tables[name].as_object().unwrap().keys().cloned().collect::<Vec<_>>().join(" ");
     assert_eq!((keys("refusals"), keys("heads")), ("sued-1".to_owned(), "2 3".to_owned()));
     let hash = keys("directives");
     assert_eq!(tables["directives"][&hash]["signed"]["signatures"].as_array().unwrap().len(), 2);
     assert_eq!(tables["receipts"][&hash].as_array().unwrap().len(), 2);
+
     let lists = store.tables().rows::<Value>(&Table::new("revocation-lists", 1)).unwrap().unwrap();
     assert!(lists.iter().all(|row| row.value.is_ok()) && lists.len() == 3);
 }
@@ -177,6 +181,7 @@ fn released_format_4_directory_opens() {
 fn interrupted_upgrade_can_be_repeated() {
     let expected = everything(&open_old(of_format(3).path(), StoreOptions::default()).unwrap());
     let mut interrupted = 0;
+
     // The nth sync of a plain file or directory fails, or the power fails at the nth sync of the database.
     for (nth, of_database) in (1..=12).flat_map(|nth| [(nth, false), (nth, true)]) {
         let dir = of_format(2);
@@ -186,12 +191,14 @@ fn interrupted_upgrade_can_be_repeated() {
         } else {
             disk.fail_plain_sync(nth)
         }
+
         let opened = open_old(dir.path(), with_fault(&disk)).map(|store| everything(&store));
         interrupted += usize::from(opened.is_err());
         let is_new = fs::read_to_string(dir.path().join("node.header")).unwrap().starts_with("verbund-store 3");
         if !is_new {
             assert!(dir.path().join("refusals.json").exists(), "old files must stay until the rows are durable");
         }
+
         if of_database {
             lose_power(&disk.tables(), dir.path(), "node.redb", nth);
         }
@@ -199,6 +206,7 @@ fn interrupted_upgrade_can_be_repeated() {
         assert_eq!(everything(&again), expected, "{nth} {of_database}");
         assert!(!dir.path().join("heads.json").exists());
     }
+
     assert!(interrupted > 8, "only {interrupted} were interrupted");
 }
 

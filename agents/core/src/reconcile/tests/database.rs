@@ -79,6 +79,7 @@ impl Site {
             "apiVersion": "postgresql.cnpg.io/v1", "kind": "Cluster", "metadata": { "name": "db" },
             "spec": { "instances": 1, "bootstrap": bootstrap },
         });
+
         let mut copy = copy(
             Mode::Exclusive { fence: FenceLevel::Data },
             role,
@@ -91,6 +92,7 @@ impl Site {
             replication: None,
             measuring: None,
         });
+
         Self {
             toy: Toy::default(),
             copy,
@@ -673,6 +675,7 @@ fn messages_are_english_even_if_the_owner_chooses_german() {
 fn receipt_of_a_planned_move_waits_until_the_log_has_the_token() {
     let mut site = Site::primary();
     let synchronous = site.spec()["postgresql"]["synchronous"].clone();
+
     let actions = site.follow(DesiredRole::Stopping, 1, log("alpha", "beta"));
     let position = |name| acts(&actions).iter().position(|act| *act == name);
     assert!(position("pods") < position("apply") && position("receipt").is_none(), "{:?}", acts(&actions));
@@ -681,12 +684,14 @@ fn receipt_of_a_planned_move_waits_until_the_log_has_the_token() {
         (&spec["replica"]["primary"], &spec["postgresql"]["synchronous"]),
         (&json!("verbund-site-beta"), &synchronous)
     );
+
     site.live().unwrap()["status"]["demotionToken"] = "token".into();
     let actions = site.run();
     assert!(
         matches!(reports(&actions)[0], DatabaseReport::Demoted { epoch: 1, .. })
             && !acts(&actions).contains(&"receipt")
     );
+
     let handed_over = Replication { token: Some("token".into()), ..log("alpha", "beta") };
     assert!(acts(&site.follow(DesiredRole::Stopping, 1, handed_over)).contains(&"receipt"));
     let actions = site.follow(DesiredRole::Standby, 0, log("beta", "alpha"));

@@ -28,11 +28,13 @@ fn run(toy: &mut Toy, copy: &DesiredCopy, registry: Registry) -> (Option<String>
         let questions = needs.questions().into_iter();
         let mirror = needs.answered(&questions.filter_map(|question| Some((question, answer.clone()?))).collect());
         let context = Context { mirror: Some(&mirror), ..fixture.context() };
+
         let actions = reconcile(&copy.workload, Some(copy), &observed, HELD, &context);
         actions.iter().for_each(|action| toy.carry_out(&action.act).unwrap());
         toy.settle();
         last = phase(&actions);
     }
+
     let web = toy.objects.iter().find(|(key, _)| key.kind.kind == "Deployment");
     let image = web.map(|(_, web)| &web["spec"]["template"]["spec"]["containers"][0]["image"]);
     (image.and_then(|image| image.as_str()).map(str::to_owned), last)

@@ -33,6 +33,7 @@ fn event() -> impl Strategy<Value = Event> {
         2 => Just(Right::None),
         1 => Just(Right::Starting),
     ];
+
     prop_oneof![
         2 => (role, any::<bool>()).prop_map(|(role, rises)| Event::Desire(role, rises)),
         2 => right.prop_map(Event::Lease),
@@ -104,6 +105,7 @@ impl World {
             Event::Settle => self.toy.settle(),
             Event::ScaleUp => self.toy.scale_up(self.copy.epoch),
         }
+
         // A delayed write arrives. Only conditional writes may be this late.
         if matches!(event, Event::Act(_)) {
             for action in std::mem::take(&mut self.waiting) {
@@ -114,12 +116,14 @@ impl World {
                 }
             }
         }
+
         self.check_world()
     }
 
     fn check(&self, actions: &[Action]) -> Result<(), String> {
         let held = self.right == Right::Held { generation: self.copy.generation };
         let is_replica = |object: &Object| Role::of(&object.body) == Some(Role::Both);
+
         for action in actions {
             let opens = match &action.act {
                 Act::Apply { object } => !pods::is_inert(&object.key.kind) && !is_replica(object),
@@ -134,6 +138,7 @@ impl World {
                 }
                 _ => false,
             };
+
             if opens && self.copy.is_exclusive() && !held {
                 return Err(format!("{action:?} without a lease"));
             }
@@ -146,6 +151,7 @@ impl World {
                 return Err(format!("a receipt for {epoch} while its pods are there"));
             }
         }
+
         Ok(())
     }
 

@@ -198,10 +198,12 @@ fn secret_can_be_sealed_in_parts() {
     let copy =
         DesiredCopy { sealed_manifests: parts.into(), ..copy(PARALLEL, DesiredRole::Active, 1, &[deployment()]) };
     let mut toy = Toy::default();
+
     assert_eq!(settled(&mut toy, &copy), CopyPhase::Ready);
     let found = live(&toy, "Secret", "db").unwrap();
     assert_eq!(found["data"], json!({ "password": password, "user": "bmV1" }));
     assert_eq!(found["metadata"]["labels"]["app"], "web");
+
     let said = secret::tellable(&format!("web: cannot log in with hunter2hunter2 ({password})"), &copy);
     assert_eq!(said, "web: cannot log in with <not shown> (<not shown>)");
 }

@@ -84,6 +84,7 @@ impl Toy {
     /// Does the work of controllers and kubelet.
     pub(super) fn settle(&mut self) {
         self.pods.retain(|_, pod| !pod.terminating);
+
         let mut pods = Vec::new();
         for (key, body) in self.objects.iter().filter(|(key, _)| key.kind.kind == "Deployment") {
             let replicas = body["spec"]["replicas"].as_u64().unwrap_or(1);
@@ -96,9 +97,11 @@ impl Toy {
             let template = json!({ "metadata": body["spec"]["inheritedMetadata"] });
             pods.extend(self.admits(&template).then(|| (format!("{}-0", key.name), template)));
         }
+
         for (name, template) in pods {
             self.start(name, &template);
         }
+
         for (key, body) in self.objects.iter_mut().filter(|(key, _)| key.kind.kind == "Deployment") {
             let running = self.pods.keys().filter(|name| name.starts_with(&key.name)).count();
             body["status"] = json!({ "replicas": running, "updatedReplicas": running, "availableReplicas": running });

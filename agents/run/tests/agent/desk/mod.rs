@@ -136,6 +136,7 @@ impl Fixture {
     pub fn new() -> Self {
         let cluster = Simulated::new(Shape::default());
         tokio::spawn(cluster.clone().follow_clock());
+
         let mut desired = Desired::nothing(ClusterName::new("alpha").unwrap());
         desired.index = 10;
         desired.lease = Some(DesiredLease {
@@ -147,6 +148,7 @@ impl Fixture {
             longest_margin: MARGIN,
             incarnation: 0,
         });
+
         Self {
             cluster,
             state: Arc::new(Mutex::new(State { answers: true, ..State::default() })),
@@ -350,11 +352,13 @@ impl Daemon {
         let signed = envelope.signed().unwrap();
         assert!(PureVerifier.verify(self.signer.public_key(), &signed.message, signed.signature), "a bad signature");
         let statement = Statement::from_payload(&envelope.payload).unwrap();
+
         let state = &mut *self.state.lock().unwrap();
         if statement.generation != state.generation {
             return Err(Refusal::WrongGeneration { found: statement.generation, current: state.generation });
         }
         let session = statement.session;
+
         if matches!(statement.command, Command::OpenSession {}) {
             let last = state.sessions.keys().last().copied().unwrap_or(0);
             if session <= last {
@@ -363,11 +367,13 @@ impl Daemon {
             state.sessions.insert(session, BTreeMap::new());
             return Ok(Outcome::Accepted(Accepted::SessionOpened { until: WALL + 24 * 3_600_000 }));
         }
+
         let used = state.sessions.get_mut(&session).ok_or(Refusal::NoSession { session })?;
         if let Some((payload, first)) = used.get(&statement.sequence) {
             let reused = Refusal::SequenceReused { sequence: statement.sequence };
             return if *payload == envelope.payload { Ok(first.clone()) } else { Err(reused) };
         }
+
         if let (Command::Receipt { workload, .. }, Some(check)) = (&statement.command, &state.on_receipt) {
             check(&self.cluster, workload);
         }
@@ -378,6 +384,7 @@ impl Daemon {
                 desired.lease.iter_mut().for_each(|lease| lease.incarnation = index);
             });
         }
+
         let outcome = Outcome::Accepted(Accepted::Changed { version: self.desired.borrow().index });
         used.insert(statement.sequence, (envelope.payload.clone(), outcome.clone()));
         state.commands.push(statement.command);
@@ -441,6 +448,7 @@ impl Uplink for Daemon {
         let generation = self.state.lock().unwrap().generation;
         let voters = Voters::uniform([1, 2, 3].map(|number| NodeId::mint(generation, number)));
         let mut heard = vec![Ok(RenewalMessage::Membership(Membership { id, voters }))];
+
         // A single voter is not a majority. Voters do not answer an agent whose start is not the registered one (lease.md 2).
         let registered = self.desired.borrow().lease.map(|lease| lease.incarnation);
         let answering = match registered {

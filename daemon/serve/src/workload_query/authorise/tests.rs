@@ -94,6 +94,7 @@ fn access_depends_on_the_role() {
         Administrator, Auditor, CloudServiceAnbieter, CloudServiceKunde, Plattformbetreiber, Softwarebetreiber,
     };
     let names = |sites: &[&str]| -> BTreeSet<SiteName> { sites.iter().map(|site| site.parse().unwrap()).collect() };
+
     // The workload belongs to dataport, and runs at the site sued of akdb.
     let allowed = |home: &str, role: UserRole, sites: &[&str]| {
         let asker = KeyOwner::User { organisation: home.parse().unwrap(), user: "u".parse().unwrap() };
@@ -102,18 +103,22 @@ fn access_depends_on_the_role() {
         [false, true].map(|events| may(&asker, sites_of, &owner, (&operator, &site), events))
     };
     let (both, neither, only_events) = ([true, true], [false, false], [false, true]);
+
     assert_eq!(allowed("dataport", Softwarebetreiber, &[]), both);
     assert_eq!(allowed("dataport", Softwarebetreiber, &["sued"]), neither);
     assert_eq!(allowed("akdb", Softwarebetreiber, &[]), neither, "akdb does not own the workload");
+
     assert_eq!(allowed("akdb", Plattformbetreiber, &[]), both);
     assert_eq!(allowed("akdb", Plattformbetreiber, &["sued"]), both);
     assert_eq!(allowed("akdb", Plattformbetreiber, &["west"]), neither);
     assert_eq!(allowed("dataport", Plattformbetreiber, &[]), neither, "dataport does not run the site");
+
     assert_eq!(allowed("itzbund", Auditor, &[]), only_events);
     for role in [Administrator, CloudServiceAnbieter, CloudServiceKunde] {
         assert_eq!(allowed("dataport", role, &[]), neither);
         assert_eq!(allowed("akdb", role, &[]), neither);
     }
+
     let of = |asker: KeyOwner| {
         let (owner, operator, site) = ("dataport".parse().unwrap(), "akdb".parse().unwrap(), "sued".parse().unwrap());
         [false, true].map(|events| may(&asker, |_, _, _| Some(BTreeSet::new()), &owner, (&operator, &site), events))
@@ -136,8 +141,10 @@ fn leftovers_are_cleared_only_where_no_copy_is_wanted() {
         )
         .unwrap()
     };
+
     assert_eq!(at("nord-1", Some(&placement(4, "sued-1", "active", None))), Ok(()));
     assert_eq!(at("nord-1", None), Ok(()));
+
     let refused = |cluster: &str, placement: &Placement| at(cluster, Some(placement)).unwrap_err().to_string();
     let away = placement(4, "sued-1", "active", None);
     assert!(refused("nord-2", &away).contains("not at nord-2"), "the forwarding site changed the cluster");

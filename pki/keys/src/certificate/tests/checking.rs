@@ -47,6 +47,7 @@ fn each_violation_names_its_rule() {
     let key = KeyPair::generate().unwrap();
     let dns = |name: &str| SanType::DnsName(name.try_into().unwrap());
     type Change<'a> = &'a dyn Fn(&mut CertificateParams);
+
     let leaves: [(&[&str], Change<'_>); 12] = [
         (&[], &|_| ()),
         (&["TLS_CERT_03"], &|p| p.subject_alt_names = vec![dns("*.example")]),
@@ -66,6 +67,7 @@ fn each_violation_names_its_rule() {
         change(&mut parameters);
         assert_eq!(rules(&self_signed(&parameters, &key)), wanted, "leaf {index}");
     }
+
     let roots: [(&[&str], Change<'_>); 5] = [
         (&[], &|_| ()),
         (&["TLS_CERT_07"], &|p| p.key_usages.truncate(1)),
@@ -103,14 +105,17 @@ fn weak_keys_and_signatures_are_reported() {
         let no_ca = ["-addext", "basicConstraints=critical,CA:FALSE"];
         let fixed = ["req", "-x509", "-nodes", "-subj", "/CN=x", "-days", "10", "-keyout", &private, "-out", &out];
         openssl_ok(&[&fixed, &usages[..], &no_ca, arguments].concat());
+
         let certificate = Certificate::from_pem(&std::fs::read_to_string(out).unwrap()).unwrap();
         let now = certificate.info().unwrap().not_before + Duration::from_secs(60);
         let issues = check_certificate(certificate.der(), now).unwrap();
         issues.into_iter().map(|issue| issue.rule).collect::<Vec<_>>()
     };
+
     let p256 = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"];
     let k256 = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:secp256k1"];
     let pss = ["-sigopt", "rsa_padding_mode:pss"];
+
     assert_eq!(made(&[&p256, &["-sha256"][..]].concat()), [""; 0]);
     assert_eq!(made(&[&p256, &["-sha1"][..]].concat()), ["TLS_CERT_02"]);
     assert_eq!(made(&[&k256, &["-sha256"][..]].concat()), ["TLS_CERT_01"]);

@@ -203,11 +203,13 @@ fn openssl_verifies_the_issued_chain() {
     let (root, foreign) = (path("root.pem", &site.root.pem()), path("foreign.pem", &other.root.pem()));
     let ca = path("ca.pem", &site.ca.certificate().pem());
     let (node, user) = (path("node.pem", &issue(node(1)).pem()), path("user.pem", &issue(users("u")).pem()));
+
     let verify = |root: &str, purpose: &str, leaf: &str, at: OffsetDateTime| {
         let at = at.unix_timestamp().to_string();
         let options = ["-x509_strict", "-policy_check", "-check_ss_sig", "-attime", &at, "-purpose", purpose];
         openssl(&[&["verify"], &options[..], &["-CAfile", root, "-untrusted", &ca, leaf]].concat()).status.success()
     };
+
     assert!(verify(&root, "sslserver", &node, now()));
     assert!(verify(&root, "sslclient", &node, now()));
     assert!(verify(&root, "sslclient", &user, now()));

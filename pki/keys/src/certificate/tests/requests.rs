@@ -59,11 +59,14 @@ fn requested_names_and_usages_are_ignored() {
     let site = site("berlin.verbund");
     let mut request = site.request(users("u-1"), ProvenKey::from_csr(&text).unwrap());
     request.dns_names = vec!["mine.example".to_owned()];
+
     let leaf = site.ca.issue_leaf(&request, now()).unwrap();
+
     let info = leaf.info().unwrap();
     assert_eq!(info.uris, ["spiffe://berlin.verbund/user/u-1"]);
     assert_eq!((info.dns_names, info.ip_addresses.len()), (vec!["mine.example".to_owned()], 0));
     assert_eq!(info.subject, "CN=user/u-1");
+
     let parsed = x509::parse(leaf.der()).unwrap();
     let extended = parsed.extended_key_usage().unwrap().unwrap().value;
     assert!(extended.client_auth && extended.server_auth && !extended.code_signing && !extended.any);
@@ -76,6 +79,7 @@ fn each_invalid_csr_has_its_own_error() {
     let is_ca = |e: &CsrError| matches!(e, CsrError::AsksForCa { .. });
     let algorithm = |e: &CsrError| matches!(e, CsrError::Algorithm { .. });
     let hash = |e: &CsrError| matches!(e, CsrError::Hash { .. });
+
     type Expected = fn(&CsrError) -> bool;
     type Case<'a> = (&'a str, &'a [&'a str], &'a str, &'a [&'a str], Expected);
     let cases: [Case<'_>; 10] = [
@@ -90,10 +94,12 @@ fn each_invalid_csr_has_its_own_error() {
         ("P-521", &["ec", "-pkeyopt", "ec_paramgen_curve:P-521"], "-sha512", &[], algorithm),
         ("P-384 with SHA-256", &P384, "-sha256", &[], hash),
     ];
+
     for (what, new_key, digest, extensions, expected) in cases {
         let error = ProvenKey::from_csr(&openssl_request(new_key, digest, extensions)).unwrap_err();
         assert!(expected(&error), "{what}: {error}");
     }
+
     let harmless = openssl_request(&P256, "-sha256", &["basicConstraints=CA:FALSE"]);
     assert!(ProvenKey::from_csr(&harmless).is_ok(), "positive control");
     let sha1 = ProvenKey::from_csr(&openssl_request(&P256, "-sha1", &[])).unwrap_err();
@@ -148,6 +154,7 @@ fn altered_request_never_yields_another_key() {
     let content = X509CertificationRequest::from_der(&good).unwrap().1.certification_request_info.raw;
     let start = good.windows(content.len()).position(|w| w == content).unwrap();
     let signed = start..start + content.len();
+
     for at in 0..good.len() {
         for bit in 0..8 {
             let mut bytes = good.clone();
@@ -160,6 +167,7 @@ fn altered_request_never_yields_another_key() {
         }
         assert!(ProvenKey::from_csr(&good[..at]).is_err(), "cut at {at}");
     }
+
     assert!(ProvenKey::from_csr(&[&good[..], b"\0"].concat()).is_err());
 }
 

@@ -39,6 +39,7 @@ fn world() -> World {
     let renewed = signed(&ca_key);
     let first = signed(&ca_key);
     let ca = IssuingCa::new(trust_domain, first, ca_key).unwrap().published_at(Some(published.clone()));
+
     let list = ca.issue_crl(7, &[], 3 * DAY, now()).unwrap();
     let root_id = verbund_identity::key_id(root_key.public_key());
     let web = BTreeMap::from([
@@ -47,6 +48,7 @@ fn world() -> World {
         (published.certificate_url(&root_id), root.der().to_vec()),
     ]);
     let site = Site { root_key, root, ca };
+
     let mut kinds = vec![
         Kind { what: "root", chain: vec![site.root.clone()], names: vec![], purpose: None },
         Kind {
@@ -57,6 +59,7 @@ fn world() -> World {
         },
         Kind { what: "renewed issuing CA", chain: vec![renewed, site.root.clone()], names: vec![], purpose: None },
     ];
+
     for (what, subject, purpose) in
         [("node", node(7), "sslserver"), ("agent", agents("c1"), "sslclient"), ("user", users("u-1"), "sslclient")]
     {
@@ -73,6 +76,7 @@ fn world() -> World {
         let chain = vec![leaf, site.ca.certificate().clone(), site.root.clone()];
         kinds.push(Kind { what, chain, names, purpose: Some(purpose) });
     }
+
     World { site, kinds, web, lists: vec![list] }
 }
 
@@ -110,23 +114,29 @@ fn issued_certificates_have_the_fields_of_tls_cert() {
         let certificate = x509::parse(kind.chain[0].der()).unwrap();
         let info = kind.chain[0].info().unwrap();
         let (is_ca, is_root) = (info.is_ca, info.self_issued);
+
         // TLS_CERT_01: key lengths.
         let wanted = if is_ca { Algorithm::P384 } else { Algorithm::P256 };
         assert_eq!(info.public_key.as_ref().map(|key| key.algorithm()), Some(wanted), "01 {what}");
+
         // TLS_CERT_02: all signatures are from CAs on P-384.
         let ecdsa = x509_parser::oid_registry::OID_SIG_ECDSA_WITH_SHA384;
         assert_eq!(certificate.signature_algorithm.algorithm, ecdsa, "02 {what}");
+
         // TLS_CERT_03: no wildcards.
         let all = [&info.uris[..], &info.dns_names[..], std::slice::from_ref(&info.subject)].concat();
         assert!(!all.iter().any(|name| name.contains('*')), "03 {what}");
+
         // TLS_CERT_04: all certificates except the root contain the address of the issuer's certificate. Only leaf certificates
         // also contain that of a revocation list.
         let base = published().to_string();
         assert_eq!(info.list_urls.len(), usize::from(!is_ca), "04 {what}");
         assert_eq!(info.issuer_urls.len(), usize::from(!is_root), "04 {what}");
         assert!(info.list_urls.iter().chain(&info.issuer_urls).all(|url| url.starts_with(&base)), "04 {what}");
+
         // TLS_CERT_05: the list is valid and does not contain the certificate.
         assert!(world.lists[0].next_update() > now() && world.lists[0].revoked().is_empty(), "05 {what}");
+
         // TLS_CERT_06 and 07: keyUsage is critical and does not allow more than necessary.
         let usage = certificate.key_usage().unwrap().unwrap();
         assert!(usage.critical, "06/07 {what}");
@@ -134,17 +144,21 @@ fn issued_certificates_have_the_fields_of_tls_cert() {
         let value = usage.value;
         let found = (value.digital_signature(), value.key_cert_sign(), value.crl_sign(), value.flags.count_ones());
         assert_eq!(found, wanted, "06/07 {what}");
+
         // TLS_CERT_08: extendedKeyUsage for TLS only.
         let extended = certificate.extended_key_usage().unwrap().map(|e| (e.value.server_auth, e.value.client_auth));
         let wanted = (!is_ca).then_some((true, true));
         assert_eq!(extended, wanted, "08 {what}");
+
         // TLS_CERT_09: the names in use, and exactly one SPIFFE id.
         assert_eq!(info.uris.len(), 1, "09 {what}");
+
         // TLS_CERT_10: basicConstraints critical, with the smallest possible path length.
         let constraints = certificate.basic_constraints().unwrap().unwrap();
         let path_len = is_ca.then_some(if is_root { 2 } else { 0 });
         let found = (constraints.critical, constraints.value.ca, constraints.value.path_len_constraint);
         assert_eq!(found, (true, is_ca, path_len), "10 {what}");
+
         // TLS_CERT_11: at most 6, 5 and 3 years.
         let most = if is_root {
             MAX_ROOT
@@ -154,6 +168,7 @@ fn issued_certificates_have_the_fields_of_tls_cert() {
             MAX_LEAF
         };
         assert!(info.not_after - info.not_before <= most, "11 {what}");
+
         // TLS_CERT_12: valid now.
         assert!(info.is_valid_at(now()), "12 {what}");
     }
@@ -168,6 +183,7 @@ fn openssl_accepts_every_kind_of_certificate() {
     let list = write(dir.path(), "ca.crl", &world.lists[0].pem());
     // A verifier whose clock is one minute slow.
     let at = (now().unix_timestamp() - 60).to_string();
+
     for kind in &world.kinds {
         let file = write(dir.path(), "it.pem", &kind.chain[0].pem());
         let (root, ca, file) = (root.to_str().unwrap(), ca.to_str().unwrap(), file.to_str().unwrap());
@@ -177,6 +193,7 @@ fn openssl_accepts_every_kind_of_certificate() {
         }
         arguments.push(file);
         openssl_ok(&arguments);
+
         let text = openssl(&["x509", "-in", file, "-noout", "-text"]);
         let text = String::from_utf8_lossy(&text.stdout).into_owned();
         let info = kind.chain[0].info().unwrap();
@@ -188,6 +205,7 @@ fn openssl_accepts_every_kind_of_certificate() {
         assert!(text.contains("X509v3 Key Usage: critical"), "{}: {text}", kind.what);
         assert!(text.contains("X509v3 Basic Constraints: critical"), "{}: {text}", kind.what);
     }
+
     let text = openssl(&["crl", "-in", list.to_str().unwrap(), "-noout", "-text", "-CAfile", ca.to_str().unwrap()]);
     assert!(String::from_utf8_lossy(&text.stderr).contains("verify OK"), "{text:?}");
     let text = String::from_utf8_lossy(&text.stdout).into_owned();
@@ -199,6 +217,7 @@ fn unreachable_revoked_and_misnamed_certificates_are_reported() {
     let mut world = world();
     let leaf = world.kinds[3].chain[0].clone();
     let rules = |issues: Vec<CertificateIssue>| issues.into_iter().map(|issue| issue.rule).collect::<Vec<_>>();
+
     // 04: no addresses, unreachable addresses, unexpected content.
     let silent = site("berlin.verbund");
     let identity = silent.ca.issue_identity(node(1), vec![], vec![], DAY, now()).unwrap();
@@ -209,6 +228,7 @@ fn unreachable_revoked_and_misnamed_certificates_are_reported() {
     assert_eq!(rules(check_pointers(leaf.der(), gone).unwrap()), ["TLS_CERT_04"; 2]);
     let other = |_: &str| Ok(world.site.root.der().to_vec());
     assert_eq!(rules(check_pointers(leaf.der(), other).unwrap()), ["TLS_CERT_04"; 2]);
+
     // 05: revoked, no list, expired list.
     let serial = leaf.info().unwrap().serial;
     let revoked = [Revoked { serial: serial.clone(), since: now() - DAY, reason: Reason::KeyCompromise }];
@@ -219,10 +239,12 @@ fn unreachable_revoked_and_misnamed_certificates_are_reported() {
     assert_eq!(rules(check_revocation(leaf.der(), &world.lists, now() + 4 * DAY).unwrap()), ["TLS_CERT_05"]);
     let foreign = vec![silent.ca.issue_crl(9, &[], DAY, now()).unwrap()];
     assert_eq!(rules(check_revocation(leaf.der(), &foreign, now()).unwrap()), ["TLS_CERT_05"]);
+
     // 09: names that are missing, although some are similar.
     for name in ["k2.berlin.example", "192.0.2.2", "spiffe://berlin.verbund/node/8", "berlin.example"] {
         assert_eq!(rules(check_names(leaf.der(), &[name, HOST]).unwrap()), ["TLS_CERT_09"], "{name}");
     }
+
     world.web.clear();
     let all = world.kinds.iter().map(|kind| world.issues(kind).len()).collect::<Vec<_>>();
     assert_eq!(all, [0, 1, 1, 2, 2, 2], "unreachable addresses must be reported for every kind except the root");

@@ -96,6 +96,7 @@ fn every_flipped_bit_is_detected() {
     let good = fs::read(&made.path).unwrap();
     let right = passphrase("right");
     let (mut damaged, mut form) = (0, 0);
+
     for at in 0..good.len() {
         for bit in [0x01, 0x04, 0x20] {
             let mut bytes = good.clone();
@@ -113,6 +114,7 @@ fn every_flipped_bit_is_detected() {
             }
         }
     }
+
     assert!(damaged > 100 && form > 100, "damaged {damaged}, form {form}");
 }
 
@@ -121,6 +123,7 @@ fn manipulated_file_does_not_open() {
     let other = SoftwareKey::generate(KeyLabel::User.algorithm()).unwrap();
     let foreign = made(KeyLabel::User);
     let foreign: Content = serde_json::from_slice(&fs::read(&foreign.path).unwrap()).unwrap();
+
     type Change = Box<dyn FnOnce(&mut Content)>;
     let changes: [(&str, Change); 5] = [
         ("nothing", Box::new(|_| ())),
@@ -129,6 +132,7 @@ fn manipulated_file_does_not_open() {
         ("nonce", Box::new(|c| c.header.nonce.0[0] ^= 1)),
         ("sealed", Box::new(move |c| c.sealed = foreign.sealed)),
     ];
+
     for (what, change) in changes {
         let made = made(KeyLabel::User);
         alter(&made.path, change);

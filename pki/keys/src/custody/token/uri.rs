@@ -288,6 +288,7 @@ mod tests {
             let error = bad.parse::<TokenUri>().expect_err(bad);
             assert!(!error.to_string().contains("1234"), "{error}");
         }
+
         assert!(format!("pkcs11:token={}", "a".repeat(MAX_URI)).parse::<TokenUri>().is_err());
     }
 

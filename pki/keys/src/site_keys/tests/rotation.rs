@@ -54,9 +54,11 @@ fn offline_root_signs_a_ca_request() {
     let safe = root_to_safe(&directory);
     let new = new_authority(&directory.path);
     assert_eq!(new.certificate, None, "the CA must stay unsigned without the root key");
+
     let request = fs::read(&new.request).unwrap();
     let access = passphrase();
     let signed = SiteKeys::sign_authority(&safe, &request, &(&access).into(), 365 * DAY, now()).unwrap();
+
     // Certificates from another site's root or for another key are refused, and nothing changes.
     let foreign = super::directory();
     init(&foreign.path, Anchor::OwnRoot).unwrap();
@@ -65,11 +67,13 @@ fn offline_root_signs_a_ca_request() {
     assert!(error.contains("did not sign"), "{error}");
     let other = new_authority(&foreign.path).certificate.unwrap();
     assert!(SiteKeys::accept_authority(&directory.path, other.pem(), now()).is_err());
+
     let (id, findings) = SiteKeys::accept_authority(&directory.path, signed.pem(), now()).unwrap();
     assert_eq!((id, findings), (new.id, vec![]));
     let mut keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     keys.activate(&new.id).unwrap();
     assert_eq!(keys.ca().certificate(), &signed);
+
     assert!(SiteKeys::sign_authority(&safe, b"rubbish", &(&access).into(), DAY, now()).is_err());
 }
 

@@ -143,12 +143,15 @@ fn site_keys_open_after_the_next_root_is_withdrawn() {
     // This CA was never announced. Without its root, it could not be opened.
     let left = new_authority(&directory.path);
     assert!(left.certificate.is_some());
+
     assert!(SiteKeys::settle_roots(&directory.path, &BTreeSet::from([id(&next.certificate)])).unwrap());
+
     let keys = SiteKeys::open(&directory.path, &passphrase()).unwrap();
     assert_eq!((keys.cas().count(), keys.link(now()).unwrap()), (1, None));
     let names =
         snapshot(&directory.path).into_iter().filter_map(|(path, _)| path.file_name()?.to_str().map(str::to_owned));
     assert!(names.into_iter().all(|name| !name.starts_with("root-")));
+
     // If an authority's PKI signs the site's CA, there is no root to replace.
     let authority = super::directory();
     init(&authority.path, Anchor::AuthorityPki).unwrap();

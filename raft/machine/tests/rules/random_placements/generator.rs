@@ -81,6 +81,7 @@ impl Generator {
     pub fn next(&mut self, scenario: &Scenario) -> (Signer, Command) {
         self.calls += 1;
         let coordinator = scenario.federation.coordinator(self.random.below(3));
+
         if self.calls == self.exclusion {
             let site = *self.random.pick(&SITES[1..]).unwrap();
             let order = scenario.federation.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
@@ -89,6 +90,7 @@ impl Generator {
         if let Some((_, name)) = self.resume.take_if(|(at, _)| *at <= self.calls) {
             return (coordinator, Command::ResumeSite { name });
         }
+
         loop {
             if let Some((author, command)) = self.try_next(scenario) {
                 if scenario.federation.state.key(&author.id).unwrap().value.revoked
@@ -115,6 +117,7 @@ impl Generator {
         let mut recorded = self.directives.iter().rev().filter(|(_, hash, _)| state.directive(hash).is_some());
         let last = recorded.next().map(|(number, hash, _)| (number + 1, *hash));
         let (number, predecessor) = last.unwrap_or((1, federation.id.0));
+
         let directive = Directive {
             v: 1,
             federation: federation.id,
@@ -126,11 +129,13 @@ impl Generator {
             order,
             accept_quorum_loss: false,
         };
+
         let payload = directive.to_payload();
         let message = Directive::message(&payload);
         let sign = |signer: Signer| DirectiveSignature { key: signer.id, signature: Der(signer.sign(&message)) };
         let signatures = [0, 2].map(|number| sign(scenario.federation.coordinator(number))).into();
         let signed = SignedDirective { payload: Der(payload), signatures };
+
         self.directives.push((number, sha256(&signed.payload.0), signed.clone()));
         Command::RecordDirective { directive: signed }
     }
@@ -190,6 +195,7 @@ impl Generator {
         };
         let class = if self.random.chance(70) { DistanceClass::Betriebsredundant } else { DistanceClass::Georedundant };
         let standby = self.random.chance(80).then_some(Standby { distance: class });
+
         let mut wanted = spec(mode, authority, standby);
         wanted.maintenance = self.maintenance(8);
         wanted.rpo = self.random.below(3) as u32 * 15;
@@ -216,6 +222,7 @@ impl Generator {
         let few = self.random.chance(30);
         let chosen: Vec<&str> = SITES.into_iter().filter(|_| self.random.chance(if few { 40 } else { 85 })).collect();
         let excluded = self.random.chance(10);
+
         let mut recipients = BTreeMap::new();
         for site in chosen {
             let site = &state.site(&name(site)).unwrap().value;
@@ -226,6 +233,7 @@ impl Generator {
             let sealed = Der(vec![7; if self.random.chance(2) { 144 } else { 145 }]);
             recipients.insert(site.name.clone(), Recipient { key, sealed });
         }
+
         if self.random.chance(2)
             && let Some(first) = recipients.values().next().cloned()
         {
@@ -276,11 +284,13 @@ impl Generator {
             from: from.parse().unwrap(),
             to: to.parse().unwrap(),
         };
+
         let mut freeze = |from, to| Freeze { from: day(from), to: day(to), reason: self.text() };
         let other = Weekday::of(day_at(START) + 3);
         let (holds, to_come, wrong) = (freeze(1, 5), freeze(30, 40), freeze(5, 1));
         let always = window(&Weekday::ALL, "00:00", "24:00");
         let elsewhen = window(&[other], "22:00", "04:00");
+
         let (windows, freezes) = match (self.random.chance(closed), self.random.below(6)) {
             (true, 0..=2) => (vec![], vec![to_come, holds]),
             (true, _) => (vec![elsewhen], vec![]),
@@ -316,6 +326,7 @@ impl Generator {
     fn try_next(&mut self, scenario: &Scenario) -> Option<(Signer, Command)> {
         let (ada, state) = (scenario.ada(), &scenario.federation.state);
         let node = scenario.node(self.random.below(3));
+
         Some(match self.random.below(188) {
             167..=172 => (ada, self.apply_secret(state)),
             175..=181 => self.reseal_secret(scenario)?,
@@ -574,6 +585,7 @@ impl Generator {
     fn apply_cluster(&mut self, scenario: &Scenario) -> Option<(Signer, Command)> {
         let state = &scenario.federation.state;
         let fresh = state.clusters().count() < 9 && self.random.chance(60);
+
         if fresh {
             let (number, site) = self.site();
             let again = self.random.chance(10);
@@ -586,6 +598,7 @@ impl Generator {
                 Command::ApplyCluster { name, site, spec: cluster_spec(), agent_key },
             ));
         }
+
         let name = self.any_cluster(state);
         let old = &state.cluster(&name)?.value;
         let mut spec = old.spec.clone();
@@ -596,6 +609,7 @@ impl Generator {
             2 => spec.stage = verbund_model::resource::Stage::Test,
             _ => {}
         }
+
         let kept = self.signers.get(&old.agent)?.key.clone();
         let agent_key = if self.random.chance(20) { self.new_key().key } else { kept };
         let site = if self.random.chance(4) { self.site().1 } else { old.site.clone() };
@@ -609,12 +623,14 @@ impl Generator {
         let subject =
             if of_cluster { EvidenceSubject::Cluster(name(&format!("c-{site}"))) } else { EvidenceSubject::Site(site) };
         let kind = *self.random.pick(&KINDS).unwrap();
+
         let state = &scenario.federation.state;
         let again = self.random.chance(30) || state.evidence().count() > 40;
         let known = state.evidence().map(|evidence| &evidence.value).filter(|one| one.subject == subject);
         let names: Vec<_> = known.map(|evidence| evidence.name.clone()).collect();
         let old = self.random.pick(&names).filter(|_| again).cloned();
         let fresh = self.fresh("nachweis");
+
         let evidence = Evidence {
             name: old.unwrap_or_else(|| name(&fresh)),
             subject,
@@ -651,6 +667,7 @@ impl Generator {
         let state = &scenario.federation.state;
         let presence = state.presence(&site).map(|presence| &presence.value);
         let (number, lost) = presence.map_or((0, false), |presence| (presence.number, presence.lost));
+
         let mut finding = if self.random.chance(35) {
             let cluster: ClusterName = name(&format!("c-{site}"));
             let lease = &state.lease(&cluster)?.value;
@@ -663,12 +680,14 @@ impl Generator {
         } else {
             VoterFinding::Unreachable { site, presence: number }
         };
+
         if self.random.chance(5) {
             match &mut finding {
                 VoterFinding::LeaseEnded { generation, .. } => *generation += 1,
                 VoterFinding::Unreachable { presence, .. } | VoterFinding::Returned { presence, .. } => *presence += 1,
             }
         }
+
         let voters: &[usize] = match self.random.below(20) {
             0 => &[1],
             1 => &[2, 2],
@@ -680,6 +699,7 @@ impl Generator {
         if self.random.chance(3) {
             membership.index -= 1;
         }
+
         let mut statements: Vec<SignedFinding> =
             voters.iter().map(|voter| scenario.signed(&finding, *voter, membership)).collect();
         if self.random.chance(4) {

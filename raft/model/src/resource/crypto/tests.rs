@@ -20,22 +20,26 @@ fn rejects_each_kind_of_downgrade() {
     let (field, default) = (ProfileField::Groups, CryptoProfile::default());
     let hybrid = profile(2, &[HYBRID]);
     assert_eq!(hybrid.rises_from(&default), Ok(()));
+
     let refused = |new: &[Group], old: &CryptoProfile| profile(old.version + 1, new).rises_from(old).unwrap_err();
     let weaker = |added: Group, strongest: Group| NotUpwards::Weaker {
         field,
         added: added.to_string(),
         strongest: strongest.to_string(),
     };
+
     assert_eq!(refused(&[HYBRID, P384], &hybrid), weaker(P384, HYBRID));
     assert_eq!(refused(&[P384, P256], &default), NotUpwards::Dropped { field, dropped: HYBRID.to_string() });
     assert_eq!(refused(&[], &default), NotUpwards::Empty { field });
     let wanted = vec![HYBRID.to_string(), P256.to_string()];
     assert_eq!(refused(&[P256, HYBRID], &default), NotUpwards::Order { field, wanted: wanted.clone() });
     assert_eq!(refused(&[HYBRID, HYBRID, P256], &default), NotUpwards::Order { field, wanted });
+
     for version in [0, 1, 3] {
         let refused = profile(version, &[HYBRID]).rises_from(&default).unwrap_err();
         assert_eq!((refused.field(), &refused), ("version", &NotUpwards::Version { found: version, wanted: 2 }));
     }
+
     // A profile without the strongest group can get stronger, but not weaker.
     let classical = profile(1, &[P384]);
     assert_eq!(profile(2, &[HYBRID, P384]).rises_from(&classical), Ok(()));
@@ -72,6 +76,7 @@ fn lists() -> Vec<Vec<Group>> {
 fn no_sequence_of_profiles_gets_weaker() {
     let (lists, mut walked, mut risen) = (lists(), 0_u32, 0_u32);
     let sound = |list: &[Group]| !list.is_empty() && list.windows(2).all(|pair| pair[0] > pair[1]);
+
     for first in lists.iter().filter(|list| sound(list)) {
         let mut ways = vec![vec![first.clone()]];
         while let Some(way) = ways.pop() {
@@ -82,6 +87,7 @@ fn no_sequence_of_profiles_gets_weaker() {
                 if new.rises_from(&old).is_err() {
                     continue;
                 }
+
                 risen += 1;
                 assert!(sound(list), "{list:?}");
                 assert!(list.iter().min() >= old.groups.iter().min(), "{way:?} {list:?}");
@@ -90,10 +96,12 @@ fn no_sequence_of_profiles_gets_weaker() {
                     let given_up = before.iter().filter(|one| way[at + 1..].iter().any(|later| !later.contains(one)));
                     given_up.for_each(|one| assert!(!list.contains(one), "{one} returns: {way:?} {list:?}"));
                 }
+
                 ways.push([way.clone(), vec![list.clone()]].concat());
             }
         }
     }
+
     // The rule does not forbid everything: there are sequences, and each one ends.
     assert!(walked > 20 && risen > 15, "{walked} {risen}");
 }

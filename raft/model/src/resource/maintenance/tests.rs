@@ -37,6 +37,7 @@ fn windows_follow_local_time() {
     let whole = window(&[Weekday::Sun], "00:00", "24:00");
     let (from, to) = (at("2024-01-01T00:00:00Z"), at("2041-01-01T00:00:00Z"));
     let mut counted = [0; 3];
+
     for time in (from..to).step_by(20 * 60_000) {
         let shown = Timestamp::from_millisecond(i64::try_from(time).unwrap()).unwrap().to_zoned(zone.clone());
         let (weekday, hour) = (shown.weekday().to_monday_zero_offset(), shown.hour());
@@ -45,12 +46,14 @@ fn windows_follow_local_time() {
             (1..5).contains(&hour),
             weekday == 6,
         ];
+
         let found = [night.is_open(time), early.is_open(time), whole.is_open(time)];
         assert_eq!(found, wanted, "{shown}");
         for (count, open) in counted.iter_mut().zip(found) {
             *count += usize::from(open);
         }
     }
+
     assert!(counted.iter().all(|count| *count > 10_000), "{counted:?}");
 }
 

@@ -298,6 +298,7 @@ mod tests {
     #[test]
     fn upgrade_of_an_old_directory_is_atomic() {
         let mut interrupted = 0;
+
         // Either the nth sync of a plain file or directory fails, or the power fails at the nth sync of the image.
         for (nth, of_image) in (1..=10).flat_map(|nth| [(nth, false), (nth, true)]) {
             let (dir, disk) = (of_format(3), FaultDisk::new());
@@ -306,7 +307,9 @@ mod tests {
             } else {
                 disk.fail_plain_sync(nth)
             }
+
             interrupted += usize::from(open(dir.path(), Some(&disk)).is_err());
+
             let is_old = format(dir.path()) == "verbund-store 3";
             assert!(!is_old || dir.path().join("snapshots").exists(), "snapshots must stay until the image is durable");
             let image = dir.path().join("state.redb");
@@ -315,6 +318,7 @@ mod tests {
             }
             assert_eq!(index(&open(dir.path(), None).unwrap()), 96, "{nth} {of_image}");
         }
+
         assert!(interrupted > 8, "only {interrupted} were interrupted");
     }
 
@@ -339,12 +343,14 @@ mod tests {
         let header = Store::header_of(&samples().join("3")).unwrap().unwrap();
         let federation = FederationId(Hash(header.federation));
         let (meta, state) = stream::read(&snapshot(), &federation).unwrap();
+
         let mut ours = Vec::new();
         let take = |piece: Vec<u8>| {
             ours.extend(piece);
             Ok::<_, ()>(())
         };
         stream::write(&state, &meta, take).unwrap();
+
         // The order of the records may differ, and with it the hash at the end.
         let sorted = |stream: &[u8]| {
             let mut bytes = stream[..stream.len() - 32].to_vec();
@@ -352,16 +358,19 @@ mod tests {
             bytes
         };
         assert!(sorted(&ours) == sorted(&theirs));
+
         for size in [1, 7, 1000] {
             let mut incoming = stream::Incoming::new();
             theirs.chunks(size).for_each(|piece| incoming.push(piece).unwrap());
             assert_eq!(incoming.finish(&federation).unwrap().1.head(), state.head());
         }
+
         for cut in [0, 30, 500, theirs.len() - 1] {
             let mut incoming = stream::Incoming::new();
             incoming.push(&theirs[..cut]).unwrap();
             assert!(incoming.finish(&federation).is_err(), "cut at {cut}");
         }
+
         assert!(stream::read(&snapshot(), &FederationId(Hash([1; 32]))).is_err());
     }
 }

@@ -273,12 +273,15 @@ mod tests {
             entries,
             leader_commit: Some(log_id(1, 1, 3)),
         };
+
         let parts = Intake::parts(request(vec![command(5), command(6), membership(7), command(8), membership(9)]));
+
         let lengths: Vec<_> = parts.iter().map(|part| part.entries.len()).collect();
         assert_eq!(lengths, [2, 2, 1]);
         let previous: Vec<_> = parts.iter().map(|part| part.prev_log_id.as_ref().unwrap().index).collect();
         assert_eq!(previous, [4, 6, 8]);
         assert!(parts.iter().all(|part| part.leader_commit == Some(log_id(1, 1, 3))));
+
         // Heartbeats and single memberships are not split.
         assert_eq!(Intake::parts(request(vec![])).len(), 1);
         assert_eq!(Intake::parts(request(vec![membership(5)])).len(), 1);

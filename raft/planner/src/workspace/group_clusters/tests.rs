@@ -47,6 +47,7 @@ fn excesses_over_time(small: &Small) -> Vec<i64> {
             excesses.extend(self::excesses(workspace, &workspace.subject(demand), &placement));
         }
     };
+
     look(&mut workspace);
     for site in small.sites.keys().take(2) {
         workspace.lose(site);
@@ -54,6 +55,7 @@ fn excesses_over_time(small: &Small) -> Vec<i64> {
         workspace.undo();
     }
     look(&mut workspace);
+
     excesses
 }
 

@@ -36,6 +36,7 @@ pub fn federation(sites: usize, clusters: usize, one_group: bool) -> Inventory {
             .insert(name(&format!("site-{number}")), SiteText { organisation, at: Some(at), ..SiteText::default() });
     }
     state.put(&mut inventory);
+
     let all_kinds: BTreeSet<String> = (0..60).map(|number| format!("group-{number}.de/v1/Kind{number}")).collect();
     for number in 0..clusters {
         let group = if one_group { 0 } else { number % 27 };
@@ -54,6 +55,7 @@ pub fn federation(sites: usize, clusters: usize, one_group: bool) -> Inventory {
         };
         text.put(&name(&format!("cluster-{number}")), &mut inventory);
     }
+
     inventory
 }
 
@@ -78,6 +80,7 @@ pub fn workload(number: usize, one_group: bool) -> Workload {
         priority: (mix(number + 3) % 100) as u16,
         ..WorkloadText::default()
     };
+
     let mut workload = text.workload(&name(&format!("workload-{number}")));
     let kinds = (0..8).map(|part| (shape + part * 7) % 60).map(|part| kind(&format!("group-{part}.de/v1/Kind{part}")));
     workload.spec.requirements.kinds = kinds.collect();

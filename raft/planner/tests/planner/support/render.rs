@@ -20,6 +20,7 @@ pub fn plan(plan: &Plan, cause: &Cause, before: Option<&Placement>, out: &mut St
         writeln!(out, "  unchanged").unwrap();
         assert_eq!(Some(placement), before);
     }
+
     for copy in &placement.copies {
         write!(out, "  {:<9} {:<12}", role(copy.role), copy.cluster.to_string()).unwrap();
         write!(out, " epoch {} generation {}", copy.epoch, copy.generation).unwrap();
@@ -29,6 +30,7 @@ pub fn plan(plan: &Plan, cause: &Cause, before: Option<&Placement>, out: &mut St
         }
         writeln!(out).unwrap();
     }
+
     let waiting = match &placement.waiting {
         None => None,
         Some(Waiting::NotPlaceable) => Some("a place".to_owned()),
@@ -49,12 +51,14 @@ pub fn plan(plan: &Plan, cause: &Cause, before: Option<&Placement>, out: &mut St
     for lack in &plan.report.lacks {
         writeln!(out, "  lacks {}", word(lack)).unwrap();
     }
+
     out.push('\n');
 }
 
 /// Writes a report of all clusters, with each broken rule in both languages.
 pub fn why(report: &Report, out: &mut String) {
     writeln!(out, "why {}: sought is an {} copy", report.workload, role(report.sought)).unwrap();
+
     for cluster in &report.clusters {
         write!(out, "  {} ({})", cluster.cluster, cluster.site).unwrap();
         if let Some(holds) = cluster.holds {
@@ -64,6 +68,7 @@ pub fn why(report: &Report, out: &mut String) {
             Some(found) => writeln!(out, ": fits, {}", score(found)).unwrap(),
             None => writeln!(out, ": does not fit").unwrap(),
         }
+
         for tried in &cluster.tried {
             for reason in &tried.reasons {
                 assert_eq!((reason.rule(), reason.standard()), (tried.rule, tried.standard.as_str()));
@@ -73,6 +78,7 @@ pub fn why(report: &Report, out: &mut String) {
             }
         }
     }
+
     out.push('\n');
 }
 

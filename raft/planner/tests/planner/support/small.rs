@@ -36,6 +36,7 @@ pub struct Small {
 pub fn small(workloads: std::ops::Range<usize>) -> impl Strategy<Value = Small> {
     let sites = prop::collection::vec((0..3_usize, 0..12_u8), SITES);
     let clusters = prop::collection::vec(cluster(), 1..14);
+
     (sites, clusters, prop::collection::vec(workload(), workloads)).prop_map(|(sites, clusters, workloads)| {
         let mut state = State::default();
         for (number, (organisation, odd)) in sites.into_iter().enumerate() {
@@ -50,12 +51,15 @@ pub fn small(workloads: std::ops::Range<usize>) -> impl Strategy<Value = Small> 
             };
             state.sites.insert(name(&format!("site-{number}")), text);
         }
+
         let named = clusters.into_iter().enumerate();
         state.clusters = named.map(|(number, text)| (name(&format!("cluster-{number}")), text)).collect();
         let named = workloads.into_iter().enumerate();
         state.workloads = named.map(|(number, text)| (name(&format!("workload-{number}")), text)).collect();
+
         let mut inventory = Inventory::default();
         state.put(&mut inventory);
+
         let put = |(name, text): (&WorkloadName, &WorkloadText)| text.workload(name);
         let workloads = state.workloads.iter().map(put).collect();
         let sites = state.sites.into_iter().map(|(name, text)| (name, text.lost)).collect();
@@ -66,6 +70,7 @@ pub fn small(workloads: std::ops::Range<usize>) -> impl Strategy<Value = Small> 
 
 fn cluster() -> impl Strategy<Value = ClusterText> {
     let odd = (0..10_u8, 0..10_u8, 0..10_u8, 0..10_u8);
+
     (0..SITES, 0..14_u64, 0..8_u64, 0..4_u32, 0..20_u64, odd).prop_map(|(site, cpu, memory, price, foreign, odd)| {
         let (standing, storage, version, zone) = odd;
         ClusterText {
@@ -88,6 +93,7 @@ fn cluster() -> impl Strategy<Value = ClusterText> {
 fn workload() -> impl Strategy<Value = WorkloadText> {
     let kind = (0..4_usize, 1..4_u8, 0..3_usize, 0..3_u16);
     let odd = (0..10_u8, 0..10_u8, 0..10_u8, 0..10_u8);
+
     (0..3_usize, 0..6_u64, 0..6_u64, kind, odd).prop_map(|(organisation, cpu, memory, kind, odd)| {
         let ((fence, copies, standby, priority), (storage, version, zone, other)) = (kind, odd);
         WorkloadText {

@@ -303,6 +303,7 @@ impl SiteText {
             standing: self.standing,
             succession: None,
         });
+
         inventory.remove_facts(site);
         if let Some([latitude, longitude]) = self.at {
             let micro = |degrees: f64| (degrees * 1e6).round() as i32;
@@ -311,6 +312,7 @@ impl SiteText {
                 SiteFacts { coordinates, country: self.country.clone(), operator: self.operator, fallback: true };
             inventory.put_facts(site, &facts);
         }
+
         inventory.put_presence(&Presence { site: site.clone(), number: 1, lost: self.lost });
     }
 }
@@ -328,6 +330,7 @@ impl ClusterText {
             ready: self.ready,
             impairment: self.impairment.clone(),
         };
+
         Cluster {
             name: name.clone(),
             site: self.site.clone().expect("a cluster has a site"),
@@ -377,6 +380,7 @@ impl WorkloadText {
             sites: self.sites.clone(),
             labels: self.labels.clone(),
         };
+
         let mode = self.exclusive.map_or(Mode::Parallel { copies: self.copies }, |fence| Mode::Exclusive { fence });
         Workload {
             name: name.clone(),
@@ -413,6 +417,7 @@ impl PlacementText {
             since: NOW - 1000,
             phase: if copy.ready { CopyPhase::Ready } else { CopyPhase::Pending },
         };
+
         Placement {
             workload: workload.clone(),
             epoch: self.epoch,
@@ -437,6 +442,7 @@ impl State {
         for (organisation, standing) in &self.organisations {
             put_organisation(organisation, *standing, inventory);
         }
+
         self.clusters.iter().for_each(|(name, text)| text.put(name, inventory));
         for (number, text) in self.evidence.iter().enumerate() {
             inventory.put_evidence(&Evidence {
@@ -448,6 +454,7 @@ impl State {
                 valid_until: days(text.days),
             });
         }
+
         self.workloads.iter().for_each(|(name, text)| inventory.put_workload(&text.workload(name)));
         self.placements.iter().for_each(|(name, text)| inventory.put_placement(&text.placement(name)));
         self.consents.iter().for_each(|consent| inventory.put_consent(consent));

@@ -72,10 +72,12 @@ impl Generator {
             Some((_, entry)) if self.random.chance(10) => entry.document.clone(),
             _ => self.document(),
         };
+
         let organisation = person.organisation.clone();
         let command = Command::ApplyCatalogueEntry { name: entry_name, organisation, schema_version: 1, document };
         let (statement, stamp) = self.say(state, &person.key, command);
         let statement = self.condition(statement, old.map(|(version, _)| version));
+
         if self.random.chance(10) && statement.command != (Command::OpenSession {}) {
             // Some programs sign several statements together.
             let Command::ApplyCatalogueEntry { organisation, .. } = statement.command.clone() else { return None };
@@ -279,16 +281,19 @@ impl Generator {
         let proposals = proposals.map(|found| (found.value.hash, found.version, found.value.approvals.clone()));
         let mut subjects: Vec<(Hash, u64, BTreeSet<KeyId>)> =
             if self.random.chance(60) { proposals.collect() } else { admissions.collect() };
+
         // Prefers recent subjects, so that some are completed.
         subjects.sort_by_key(|(_, version, _)| std::cmp::Reverse(*version));
         let recent = subjects.len().min(4);
         let (subject, at, approvals) = self.random.pick(&subjects[..recent])?.clone();
+
         let mut coordinator = self.coordinator(state);
         for _ in 0..6 {
             if approvals.contains(&coordinator) {
                 coordinator = self.coordinator(state);
             }
         }
+
         let (statement, stamp) = self.say(state, &coordinator, Command::Approve { subject });
         let statement = self.condition(statement, Some(at));
         self.send((statement, stamp))
@@ -311,6 +316,7 @@ impl Generator {
         if self.random.chance(18) {
             return self.replace_anchor(state);
         }
+
         let action = match self.random.below(100) {
             0..=33 => {
                 let policy = format!("policy-{}", self.random.below(12));
@@ -336,6 +342,7 @@ impl Generator {
                 Action::SetCoordinators { keys, threshold: least }
             }
         };
+
         let coordinator = self.coordinator(state);
         let said = self.say(state, &coordinator, Command::Propose { action });
         self.send(said)

@@ -85,6 +85,7 @@ impl Generator {
         let Some(appointment) = self.random.pick(&open).copied().cloned().filter(|_| !self.random.chance(4)) else {
             return self.appoint(state, None);
         };
+
         let Some(at) = appointment.effective else {
             return match self.random.below(10) {
                 0..=2 => self.withdraw(state, &all),
@@ -95,6 +96,7 @@ impl Generator {
         if state.is_due_appointment(&appointment, state.time()) {
             return self.install(state, appointment.hash);
         }
+
         match self.random.below(100) {
             0..=37 => self.withdraw(state, &all),
             38..=64 => self.object(state, &all),
@@ -114,6 +116,7 @@ impl Generator {
             Some(appointment) => appointment.coordinators.clone(),
             None => self.next_set(state),
         };
+
         // Some sites sign again, and some sign after they have withdrawn their signature.
         let (again, back) = (self.random.chance(60), self.random.chance(5));
         let signed = |site: &SiteName| {
@@ -122,6 +125,7 @@ impl Generator {
         };
         let sites = state.sites().filter(|site| site.value.standing != Standing::Excluded);
         let sites: Vec<SiteName> = sites.map(|site| site.value.name.clone()).filter(|site| !signed(site)).collect();
+
         let binding = appointment_binding(&state.federation().value.id, 0, &coordinators);
         let mut signatures = Vec::new();
         for _ in 0..1 + self.random.below(3) {
@@ -130,6 +134,7 @@ impl Generator {
             let signer = if right { self.root_signer(state, &site)? } else { self.new384() };
             signatures.push(SiteSignature { site, signature: Der(signer.sign(&binding)) });
         }
+
         let author = self.somebody(state).or_else(|| self.node(state))?;
         let said = self.say(state, &author, Command::AppointCoordinators { coordinators, signatures });
         self.send(said)
@@ -163,6 +168,7 @@ impl Generator {
             true => appointment.withdrawn.iter().cloned().collect(),
             false => appointment.sites.keys().cloned().collect(),
         };
+
         let people = self.people(state, UserRole::Plattformbetreiber);
         let of = |site: &SiteName| {
             let owner = &state.site(site).unwrap().value.organisation;
@@ -170,10 +176,12 @@ impl Generator {
             people.map(|key| (site.clone(), key)).collect::<Vec<_>>()
         };
         let all: Vec<(SiteName, KeyId)> = names.iter().flat_map(of).collect();
+
         // Prefers authors who already have a session.
         let there = all.iter().filter(|(_, key)| has_session(state, key));
         let there: Vec<(SiteName, KeyId)> = there.cloned().collect();
         let (site, author) = self.random.pick(if there.is_empty() { &all } else { &there })?.clone();
+
         let command = Command::WithdrawAppointment { site, appointment: appointment.hash };
         let said = self.say(state, &author, command);
         self.send(said)

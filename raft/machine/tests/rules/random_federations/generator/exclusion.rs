@@ -80,6 +80,7 @@ impl Generator {
         };
         let (number, predecessor) =
             after.map_or((1, state.federation().value.id.0), |(number, hash)| (number + 1, hash));
+
         Some(Directive {
             v: 1,
             federation: state.federation().value.id,
@@ -102,6 +103,7 @@ impl Generator {
             state.sites().filter(|site| fits(&site.value)).map(|site| site.value.name.clone()).collect()
         };
         let (sites, gone) = (names(&here), names(&|site| site.standing == Standing::Excluded));
+
         let fits = |organisation: &Organisation| {
             organisation.standing != Standing::Excluded
                 && organisation.name.as_str() != "kost"
@@ -109,6 +111,7 @@ impl Generator {
         };
         let organisations = state.organisations().filter(|found| fits(&found.value));
         let organisations: Vec<OrgName> = organisations.map(|found| found.value.name.clone()).collect();
+
         match self.random.below(10) {
             0 if organisations.len() > 4 => {
                 let organisation = self.random.pick(&organisations)?.clone();
@@ -155,6 +158,7 @@ impl Generator {
         let mut directive = self.directive(state)?;
         let mut signers = self.enough(state);
         let mut spoiled = false;
+
         match self.random.below(5) {
             0 => signers.truncate(set(state).threshold as usize - 1),
             1 => {
@@ -172,6 +176,7 @@ impl Generator {
             }
             _ => spoiled = true,
         }
+
         let mut signed = self.sign_directive(&directive, &signers)?;
         if spoiled && !signed.signatures.is_empty() {
             signed.signatures[0].signature.0[70] ^= 1;

@@ -105,9 +105,11 @@ impl Generator {
         {
             self.greedy = key_id(last);
         }
+
         if let Some(step) = self.queue.pop_front() {
             return Self::again(state, step);
         }
+
         self.pass_time();
         loop {
             let step = if Self::lacks_coordinators(state) && self.random.chance(75) {
@@ -318,6 +320,7 @@ impl Generator {
         let node = self.new256();
         let by_authority = self.random.chance(25);
         let common_name = format!("{} {}", if by_authority { "issuing" } else { "root" }, root.id);
+
         let (anchor, certificate) = if by_authority {
             // An authority's PKI signed the issuing CA, so the issuing CA itself is the anchor.
             let own = Ca::own(ca_params(&common_name, Some(0), 2040), issuing.clone());
@@ -326,6 +329,7 @@ impl Generator {
             let root = Ca::root(&common_name, root.clone());
             (root.der.clone(), root.below(&format!("issuing {}", issuing.id), issuing.clone()))
         };
+
         let request = AdmissionRequest {
             site: invited.site.clone(),
             organisation: invited.organisation.clone(),

@@ -106,6 +106,7 @@ impl Generator {
         let (mut step, envelope) = self.ordinary(state)?;
         let text = String::from_utf8(envelope.payload.clone()).ok()?;
         let open = &text[..text.len() - 1];
+
         match self.random.below(8) {
             0 => self.with_payload(step, format!("{open},\"v\":1}}").into_bytes(), Some("malformed")),
             1 => self.with_payload(step, format!("{open},\"extra\":1}}").into_bytes(), Some("malformed")),
@@ -134,6 +135,7 @@ impl Generator {
 
     fn too_large(&mut self, state: &State) -> Option<Step> {
         let many: Vec<Address> = (1..=17).map(|i| build::address(&format!("10.0.0.{i}:1"))).collect();
+
         match self.random.below(20) {
             0 => {
                 let bytes = vec![1; verbund_machine::MAX_ENTRY + 1];
@@ -213,6 +215,7 @@ impl Generator {
         let (step, mut envelope) = self.ordinary(state)?;
         let other = self.new256();
         let message = pae(STATEMENT_TYPE, &envelope.payload);
+
         let good = match &envelope.authentication {
             Authentication::Direct { signature } => signature.clone(),
             Authentication::Batch { signature, proof } => {
@@ -224,6 +227,7 @@ impl Generator {
             }
             _ => return None,
         };
+
         let signature = match self.random.below(4) {
             0 => other.sign(&message),
             1 => high(&good)?,
@@ -235,6 +239,7 @@ impl Generator {
             }
             _ => good[..good.len() - 1].to_vec(),
         };
+
         envelope.authentication = Authentication::Direct { signature };
         Some(Self::with_envelope(step, &envelope, None))
     }
@@ -305,6 +310,7 @@ impl Generator {
         let organisations: Vec<_> = state.organisations().map(|found| found.value.name.clone()).collect();
         let organisation = self.random.pick(&organisations)?.clone();
         let user = name("chef");
+
         if self.random.chance(15) {
             // The site belongs to the author's organisation, but the role may be limited to others.
             let person = self.person(state, UserRole::Plattformbetreiber)?;
@@ -314,6 +320,7 @@ impl Generator {
             let said = self.say(state, &person.key, Command::UpdateSite { site, land });
             return self.send(said);
         }
+
         let command = match self.random.below(13) {
             0 => Command::Propose { action: Action::DeletePolicy { name: name("federation") } },
             1 => Command::Approve { subject: sha256(b"nothing") },
@@ -334,6 +341,7 @@ impl Generator {
             11 => Command::RefuseAdmission { request: sha256(b"nothing"), reason: "nein".to_owned() },
             _ => Command::BindRole { organisation, user, role: UserRole::Auditor, sites: BTreeSet::new() },
         };
+
         let said = self.say(state, &key, command);
         self.send(said)
     }
@@ -373,6 +381,7 @@ impl Generator {
     fn existing(&mut self, state: &State) -> Option<Step> {
         let organisations: Vec<_> = state.organisations().map(|found| found.value.name.clone()).collect();
         let sites: Vec<SiteName> = state.sites().map(|site| site.value.name.clone()).collect();
+
         let (key, mut command, absent) = match self.random.below(4) {
             0 => (self.coordinator(state), self.new_organisation(ALL_ROLES.into()), false),
             1 => {
@@ -393,6 +402,7 @@ impl Generator {
                 (self.coordinator(state), Command::ResumeOrganisation { name }, true)
             }
         };
+
         if let Command::CreateOrganisation { name, .. } = &mut command {
             *name = self.random.pick(&organisations)?.clone();
         }
@@ -407,6 +417,7 @@ impl Generator {
         let nobody = name(&self.fresh("nobody"));
         let person = self.person(state, UserRole::Administrator)?;
         let organisation = person.organisation.clone();
+
         let (key, command, exists) = match self.random.below(10) {
             0 => (person.key, Command::DeleteUser { organisation, user: nobody }, false),
             1 => (person.key, Command::AddUserKey { organisation, user: nobody, key: self.new256().key }, false),
@@ -434,6 +445,7 @@ impl Generator {
                 (operator.key, Command::UpdateSite { site: name("nirgends"), land: self.land() }, false)
             }
         };
+
         let (statement, stamp) = self.say(state, &key, command);
         if exists && statement.command != (Command::OpenSession {}) {
             return self.send((with(statement, Precondition::Exists), stamp));
@@ -446,6 +458,7 @@ impl Generator {
         let organisation = person.organisation.clone();
         let user = person.user.clone();
         let coordinator = self.coordinator(state);
+
         let (key, command) = match self.random.below(10) {
             0 => (person.key, Command::AddUserKey { organisation, user, key: self.new384().key }),
             1 => {
@@ -476,6 +489,7 @@ impl Generator {
                 (coordinator, Command::Propose { action: Action::SetCoordinators { keys, threshold: 1 } })
             }
         };
+
         let said = self.say(state, &key, command);
         self.send(said)
     }
@@ -509,6 +523,7 @@ impl Generator {
         let invitation = *self.random.pick(&open)?;
         let (mut request, node, issuing) = self.request(state, &invitation);
         let stranger = self.new384();
+
         match self.random.below(6) {
             0 => request.anchors = vec![Ca::root("fremd", stranger).der],
             1 => request.anchors.clear(),
@@ -527,6 +542,7 @@ impl Generator {
             }
             _ => request.site = name(&self.fresh("other")),
         }
+
         self.request_admission(state, &invitation, request, &node, &issuing)
     }
 
@@ -548,6 +564,7 @@ impl Generator {
             let said = self.say(state, &person.key, command);
             return self.send(said);
         }
+
         let invitation = *self.random.pick(&open)?;
         let (request, node, issuing) = self.request(state, &invitation);
         let mut proofs = build::proofs(&state.federation().value.id, &invitation, &request, &node, &issuing);
@@ -556,6 +573,7 @@ impl Generator {
         } else {
             proofs.issuing = Der(issuing.sign(b"something else"));
         }
+
         let said = self.say(state, &invitation, Command::RequestAdmission { request, proofs });
         self.send(said)
     }

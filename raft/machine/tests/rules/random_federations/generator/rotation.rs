@@ -22,16 +22,19 @@ impl Generator {
         let wrong = self.random.chance(8);
         let others: Vec<(KeyId, AuthorityPhase)> =
             site.authorities.iter().map(|authority| (key_id(&authority.key), authority.phase)).collect();
+
         if self.random.chance(15)
             && let Some(step) = self.drop_root(&site)
         {
             let said = self.say(state, &person.key, Command::RotateAuthority { site: name, step });
             return self.send(said);
         }
+
         let is_prepared = others.iter().any(|(_, phase)| *phase == AuthorityPhase::Prepared);
         if others.is_empty() || (!is_prepared && self.random.chance(25)) || (is_prepared && self.random.chance(3)) {
             return self.prepare(state, &person.key, &site);
         }
+
         let mut keys: Vec<KeyId> = others.iter().map(|(key, _)| *key).collect();
         keys.push(key_id(&site.issuing_key));
         keys.extend(site.retired.iter().copied());
@@ -46,6 +49,7 @@ impl Generator {
             (AuthorityPhase::Tainted, _, 0..=79) => AuthorityStep::Revoke { key },
             _ => AuthorityStep::Activate { key },
         };
+
         let said = self.say(state, &person.key, Command::RotateAuthority { site: name, step });
         self.send(said)
     }

@@ -33,6 +33,7 @@ impl Generator {
         let fits = |site: &Site| rare || (site.standing == Standing::Active && site.succession.is_none());
         let sites: Vec<Site> = state.sites().filter(|site| fits(&site.value)).map(|site| site.value.clone()).collect();
         let site = self.random.pick(&sites)?.clone();
+
         let next = self.new384();
         let (vouches, proves) = (!self.random.chance(8), !self.random.chance(8));
         let (certificate, voucher) = match self.root_of(&site) {
@@ -52,6 +53,7 @@ impl Generator {
                 (certificate, voucher)
             }
         };
+
         let coordinator = self.coordinator(state);
         let action = Action::ReplaceAnchor { site: site.name, certificate, voucher };
         let said = self.say(state, &coordinator, Command::Propose { action });
@@ -70,6 +72,7 @@ impl Generator {
                 }
             }
         }
+
         let (site, anchor, node) = match self.random.pick(&awaited).cloned() {
             Some(awaited) if !self.random.chance(10) => awaited,
             _ => {
@@ -79,6 +82,7 @@ impl Generator {
                 (site.name.clone(), key_id(&anchors(site)[0].key), key_of(&node))
             }
         };
+
         let said = self.say(state, &node, Command::ConfirmAnchor { site, anchor });
         self.send(said)
     }

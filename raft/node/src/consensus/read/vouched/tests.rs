@@ -22,12 +22,14 @@ fn standing(term: u64, node: u64, committed: (u64, u64, u64), voters: &[&[u64]])
 fn every_majority_must_include_leader_or_asker() {
     let leads = standing(3, 1, (3, 1, 40), &[&[1, 2, 3]]);
     let asks = |standing: &Standing, asker: u64, asked: Vote| standing.vouches(NodeId(1), NodeId(asker), &asked);
+
     assert_eq!(asks(&leads, 2, vote(3, 1)), Some(40));
     assert_eq!(
         asks(&leads, 2, Vote { committed: false, ..vote(3, 1) }),
         Some(40),
         "the asker voted for the leader, but does not know that it won"
     );
+
     assert_eq!(asks(&leads, 2, vote(4, 2)), None, "the asker has voted in a later term");
     assert_eq!(asks(&leads, 2, vote(2, 1)), None, "the asker does not know this term");
     assert_eq!(asks(&leads, 9, vote(3, 1)), None, "the asker is not a voter");
@@ -36,6 +38,7 @@ fn every_majority_must_include_leader_or_asker() {
         None,
         "the leader has committed no entry of its term"
     );
+
     assert_eq!(asks(&standing(3, 2, (3, 2, 40), &[&[1, 2, 3]]), 3, vote(3, 2)), None, "another node leads");
     let elected = Standing { vote: Vote { committed: false, ..vote(3, 1) }, ..leads };
     assert_eq!(asks(&elected, 2, vote(3, 1)), None, "the node is only a candidate");
@@ -112,6 +115,7 @@ impl Search {
     fn run(&self, first: World) -> (bool, u64) {
         let (mut seen, mut line) = (HashSet::from([first.clone()]), VecDeque::from([first]));
         let mut answers = 0;
+
         while let Some(world) = line.pop_front() {
             if let Some((asker, leader, asked, wanted)) = world.asked
                 && let Some(index) = self.answer(&world.members[usize::from(leader)], leader, asker, asked)
@@ -121,12 +125,14 @@ impl Search {
                     return (true, answers);
                 }
             }
+
             for next in self.steps(&world) {
                 if seen.insert(next.clone()) {
                     line.push_back(next);
                 }
             }
         }
+
         (false, answers)
     }
 
@@ -157,12 +163,14 @@ impl Search {
             if member.term < self.terms {
                 next.extend(self.elections(world, node));
             }
+
             if member.leads {
                 if member.log.len() < self.entries {
                     next.push(append(world.clone(), node));
                 }
                 next.extend((0..self.nodes).filter(|to| *to != node).filter_map(|to| replicate(world, node, to)));
             }
+
             if world.asked.is_none() && member.term > 0 {
                 // A reader comes now, and the node reads its vote. It chose the leader to ask earlier.
                 next.extend((0..self.nodes).filter(|leader| *leader != node).map(|leader| {
@@ -183,12 +191,14 @@ impl Search {
             let other = &world.members[usize::from(voter)];
             voter == candidate || (other.term < term && last(other) <= last(member))
         };
+
         let quorums = (0..1_u32 << self.nodes).filter(|set| {
             let of = |node: u8| set & (1 << node) != 0;
             set.count_ones() as usize == usize::from(self.nodes / 2 + 1)
                 && of(candidate)
                 && (0..self.nodes).all(|node| !of(node) || gives(node))
         });
+
         let elected = quorums.map(|set| {
             let mut world = world.clone();
             for voter in (0..self.nodes).filter(|node| set & (1 << node) != 0) {
@@ -218,8 +228,10 @@ fn replicate(world: &World, leader: u8, to: u8) -> Option<World> {
     if follower.term > from.term {
         return None;
     }
+
     (follower.term, follower.leader, follower.leads) = (from.term, from.leader, false);
     (follower.log, follower.committed) = (from.log.clone(), follower.committed.max(from.committed));
+
     let acting = &mut world.members[usize::from(leader)];
     acting.matches[usize::from(to)] = from.log.len();
     let mut matches = acting.matches.clone();
