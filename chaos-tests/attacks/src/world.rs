@@ -41,18 +41,22 @@ impl World {
         let administrator = Person::new(Algorithm::P256)?;
         let keys = coordinators.iter().map(Person::public).collect();
         let genesis = site.genesis(BEGINNING, keys, administrator.public())?.to_bytes();
+
         let state = State::from_genesis(&genesis)?;
         let federation = FederationId(sha256(&genesis));
         let mut world = Self { federation, coordinators, administrator, site, state, now: BEGINNING + 1000 };
+
         let first = verbund_machine::Membership { configs: vec![[NodeId::mint(0, 1)].into()], ..Default::default() };
         let at = world.next();
         world.state.apply(at, LogEntry::Membership { membership: &first, basis: 0 }, &AwsVerifier);
+
         for opened in [&world.coordinators[0], &world.coordinators[1], &world.coordinators[2], &world.administrator] {
             let open = world.says(opened, Command::OpenSession {})?;
             let at = LogId { index: world.state.applied().index + 1, ..at };
             let entry = Entry { stamp: world.now, envelope: open.to_bytes() }.to_bytes();
             must(world.state.apply(at, LogEntry::Command(&entry), &AwsVerifier).outcome)?;
         }
+
         for role in [UserRole::Softwarebetreiber, UserRole::CloudServiceAnbieter] {
             let (organisation, user, sites) = ("kost".parse()?, "admin".parse()?, Default::default());
             let bind = world.administrator_says(Command::BindRole { organisation, user, role, sites })?;

@@ -32,6 +32,7 @@ pub fn documents() -> Target {
     let hash = state.head().chain;
     let receipt =
         json!({"federation": hash, "directive": hash, "site": "nord", "node": 1, "heard": 1, "done": 2, "lines": 3});
+
     Target::one_of(vec![
         head(&scenario),
         directive(&scenario),

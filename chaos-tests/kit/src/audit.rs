@@ -143,6 +143,7 @@ impl Parts {
         let mut state = State::from_genesis(self.genesis()?)?;
         let mut parts = vec![Part { kind: GENESIS, payload: self.genesis()?.to_vec() }];
         let mut whole = parts.len();
+
         for record in self.records()?.into_iter().filter(|record| record.at.index != dropped) {
             let index = record.at.index - u64::from(record.at.index > dropped);
             let entry = match &record.entry {
@@ -159,6 +160,7 @@ impl Parts {
                 whole = parts.len();
             }
         }
+
         parts.truncate(whole);
         Ok(Self(parts))
     }

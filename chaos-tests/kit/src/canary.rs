@@ -37,6 +37,7 @@ impl Canary {
             HEXUPPER.encode(bytes).into_bytes(),
             bytes.iter().rev().copied().collect(),
         ];
+
         // Inside a longer text, the value may start at each of three positions of a base64 group. Characters that also depend on
         // neighbouring bytes are left out at both ends.
         for (before, cut) in [(0, 0), (1, 2), (2, 3)] {
@@ -47,6 +48,7 @@ impl Canary {
                 patterns.push(text.as_bytes()[cut..whole].to_vec());
             }
         }
+
         patterns.sort();
         patterns.dedup();
         Self { value, patterns }
@@ -70,6 +72,7 @@ impl Canary {
     pub fn below(&self, directory: &Path) -> Result<(Vec<PathBuf>, u64)> {
         let (mut found, mut read) = (Vec::new(), 0);
         let mut open = vec![directory.to_owned()];
+
         while let Some(next) = open.pop() {
             // A running daemon creates and deletes files all the time.
             let Ok(entries) = fs::read_dir(&next) else { continue };
@@ -88,6 +91,7 @@ impl Canary {
                 }
             }
         }
+
         Ok((found, read))
     }
 
@@ -98,6 +102,7 @@ impl Canary {
         let memory = File::open(format!("/proc/{pid}/mem")).context("opening the memory")?;
         let (mut found, mut read) = (0, 0);
         let mut buffer = vec![0; CHUNK];
+
         for (start, end) in maps.lines().filter_map(readable) {
             let overlap = self.longest() as u64;
             let mut at = start;
@@ -108,6 +113,7 @@ impl Canary {
                 if count == 0 {
                     break;
                 }
+
                 read += count as u64;
                 found += usize::from(self.is_in(&buffer[..count]));
                 let next = at + count as u64;
@@ -115,6 +121,7 @@ impl Canary {
                 at = if next < end && count as u64 > overlap { next - overlap } else { next };
             }
         }
+
         Ok((found, read))
     }
 }

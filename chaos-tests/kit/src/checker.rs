@@ -38,6 +38,7 @@ pub async fn equal_heads(federation: &Federation, author: &Author, at_least: u64
     for (site, name) in running(federation) {
         connections.push((name, federation.connect(site, author).await?));
     }
+
     let look = || {
         let connections = connections.clone();
         async move {
@@ -52,6 +53,7 @@ pub async fn equal_heads(federation: &Federation, author: &Author, at_least: u64
             Ok(heads)
         }
     };
+
     let (heads, _) = until_async("heads of all members for one index", CONVERGE, look).await?;
     let first = heads.first().context("no site runs")?;
     for other in &heads {
@@ -107,6 +109,7 @@ async fn check_catalogue(connection: &mut Connection, history: &History) -> Resu
 async fn catalogue(connection: &mut Connection) -> Result<BTreeMap<String, (u64, u64)>> {
     let mut all = BTreeMap::new();
     let mut next: Option<String> = None;
+
     loop {
         let from = next.map_or_else(String::new, |next| format!("&continue={next}"));
         let page: Value = connection.get_json(&format!("/v1/catalogue?consistency=stale{from}")).await?;
@@ -118,6 +121,7 @@ async fn catalogue(connection: &mut Connection) -> Result<BTreeMap<String, (u64,
                 all.insert(name.to_owned(), (number, version));
             }
         }
+
         match page["metadata"]["continue"].as_str() {
             Some(more) => next = Some(more.to_owned()),
             None => return Ok(all),
@@ -162,6 +166,7 @@ mod tests {
             let changes = changes.iter().map(|(byte, at)| (Hash([*byte; 32]), at.to_vec())).collect();
             check_exactly_once(&Applied { changes, last: 99 }, &history)
         };
+
         check(&[(1, &[10]), (2, &[11]), (3, &[12])]).unwrap();
         assert!(check(&[(1, &[10])]).is_err(), "missing");
         assert!(check(&[(1, &[10]), (2, &[11, 12])]).is_err(), "doubled");

@@ -75,6 +75,7 @@ async fn carry(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, delay: Duration)
             }
         }
     };
+
     let writing = async move {
         while let Some((read, piece)) = pieces.recv().await {
             sleep_until(read + delay).await;
@@ -85,6 +86,7 @@ async fn carry(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, delay: Duration)
         // This fails if the connection is already shut down.
         let _ = to.shutdown().await;
     };
+
     tokio::join!(reading, writing);
 }
 
@@ -102,10 +104,12 @@ mod tests {
             let (mut from, mut to) = stream.split();
             tokio::io::copy(&mut from, &mut to).await.unwrap()
         });
+
         let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, link.port())).await.unwrap();
         stream.write_all(b"first").await.unwrap();
         let mut answer = [0; 5];
         stream.read_exact(&mut answer).await.unwrap();
+
         let begun = Instant::now();
         let text = vec![7; 300_000];
         let (mut from, mut to) = stream.split();
@@ -114,6 +118,7 @@ mod tests {
         written.unwrap();
         read.unwrap();
         assert!(back == text && begun.elapsed() >= 2 * delay, "{:?}", begun.elapsed());
+
         to.shutdown().await.unwrap();
         assert_eq!(echo.await.unwrap(), 300_005);
     }

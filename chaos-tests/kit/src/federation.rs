@@ -93,8 +93,10 @@ impl Federation {
         if let Some(binary) = &settings.binary {
             cli = cli.with_binary(binary.clone());
         }
+
         let mut first = Site::new(directory.path(), 1, settings.network(0), &cli, &settings.extra)?;
         let links = settings.link(0, &mut first, &cli)?.into_iter().collect();
+
         let mut arguments: Vec<String> = ["found", "--name", NAME].map(String::from).into();
         for number in 1..=settings.coordinators {
             let key = cli.new_key("coordinator", &coordinator(number))?;
@@ -122,7 +124,9 @@ impl Federation {
         if settings.timings != "quick" || cli.run(&["found", "--help"])?.contains("--timings") {
             arguments.extend(["--timings", settings.timings].map(String::from));
         }
+
         cli.run(&arguments.iter().map(String::as_str).collect::<Vec<_>>())?;
+
         let id = FederationId(verbund_model::Hash::default());
         let mut federation = Self { sites: vec![first], cli, id, settings, links, directory };
         federation.id = federation.open(0)?.parse()?;

@@ -149,11 +149,13 @@ impl Operator {
                 Ok(())
             })
         };
+
         self.apply(federation, via, &bound).await?;
         // Wait until the cluster has a lease, because an exclusive workload may not start there before. Without the restriction,
         // it would start elsewhere.
         let there = |now: &All| each(now, &|placed| placed.is_at(cluster, CopyRole::Active));
         placements.until("workloads where they are bound to", SETTLE, there).await?;
+
         self.apply(federation, via, workloads).await?;
         let settled = |now: &All| each(now, &|placed| placed.is_settled() && placed.serving() == Some(cluster));
         placements.until("workloads at rest where they are wanted", SETTLE, settled).await?;

@@ -120,11 +120,13 @@ impl Placements {
         let give_up = Instant::now() + bound;
         loop {
             let Err(missing) = condition(&self.all) else { return Ok(Instant::now()) };
+
             let left = give_up.saturating_duration_since(Instant::now());
             match tokio::time::timeout(left, self.watch.next()).await {
                 Ok(watched) => self.take(watched.context("following the placements")?)?,
                 Err(_) => bail!("{what}: not within {bound:?}; last: {missing:#}"),
             }
+
             // Process all changes that have already arrived before the next check.
             while let Some(watched) = self.watch.next().now_or_never() {
                 self.take(watched.context("following the placements")?)?;

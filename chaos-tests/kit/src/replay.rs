@@ -45,6 +45,7 @@ impl Replay {
         let state = State::from_genesis(parts.genesis()?)?;
         let mut replay = Self { state, moves: Vec::new(), of: BTreeMap::new(), verdicts: BTreeMap::new() };
         let mut epochs: BTreeMap<WorkloadName, u64> = BTreeMap::new();
+
         for record in parts.records()? {
             let entry = match &record.entry {
                 RecordedEntry::Blank => LogEntry::Blank,
@@ -52,11 +53,13 @@ impl Replay {
                 RecordedEntry::Command(bytes) => LogEntry::Command(bytes),
                 RecordedEntry::Founding { membership, directive } => LogEntry::Founding { membership, directive },
             };
+
             let applied = replay.state.apply(record.at, entry, &AwsVerifier);
             let index = record.at.index;
             // Records do not contain the text of a refusal.
             let outcomes = [&applied.outcome, &record.outcome].map(|one| one.as_ref().map(Outcome::without_words));
             ensure!(outcomes[0] == outcomes[1], "entry {index} comes to {:?} now", applied.outcome);
+
             for event in applied.events {
                 match event.object {
                     Object::Placement(held) => replay.note((index, record.time), &held.value, &mut epochs)?,
@@ -83,6 +86,7 @@ impl Replay {
         let active = placement.copies.iter().filter(|copy| copy.role == CopyRole::Active);
         let exclusive = self.state.workload(name).is_some_and(|w| matches!(w.value.spec.mode, Mode::Exclusive { .. }));
         ensure!(!exclusive || active.clone().count() <= 1, "two active copies of {name} at entry {index}");
+
         for copy in active.filter(|copy| copy.epoch > before) {
             self.of.entry(name.clone()).or_default().push(self.moves.len());
             self.moves.push(Move {

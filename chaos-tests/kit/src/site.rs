@@ -91,6 +91,7 @@ impl Site {
             process: None,
             name,
         };
+
         fs::create_dir_all(&site.directory)?;
         site.configure(cli, extra)?;
         Ok(site)

@@ -73,6 +73,7 @@ impl Traffic {
             anyhow::ensure!(matches!(fate, Fate::Applied { .. }), "session {number} was not opened: {fate:?}");
             sessions.push(Arc::new(Session::opened(number, 0)));
         }
+
         let (stop, stopped) = watch::channel(false);
         let writes = Arc::new(Mutex::new(Vec::new()));
         let pace = Duration::from_secs(1) * u32::try_from(load.writers)? / load.rate.max(1);
@@ -88,6 +89,7 @@ impl Traffic {
             };
             tokio::spawn(writer.run(pace, stopped.clone()))
         });
+
         Ok(Self { stop, tasks: tasks.collect(), lines, writes, since: Instant::now() })
     }
 
@@ -222,6 +224,7 @@ async fn resolve(lines: &Lines, at: &mut usize, envelope: &Envelope, tries: &mut
                 }
             },
         };
+
         if start.elapsed() > GIVE_UP {
             return Ok(Fate::Unknown { why });
         }

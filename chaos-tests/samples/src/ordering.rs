@@ -9,6 +9,7 @@ pub fn offer() -> Value {
     let prices =
         [("once", "10"), ("month", "80"), ("cpu-hour", "0.02"), ("storage-gib-hour", "0.0002"), ("backup", "0.5")];
     let prices = prices.map(|(unit, euros)| json!({"unit": unit, "euros": euros}));
+
     json!({
         "title": "PostgreSQL", "summary": "Datenbank für Fachverfahren", "category": "Databases", "version": "17.1",
         "orderableFrom": "2020-01-01", "supportedUntil": "2099-12-31", "includes": ["Betrieb"],

@@ -86,6 +86,7 @@ impl Site {
     pub fn genesis(&self, time: Millis, keys: Vec<PublicKey>, administrator: PublicKey) -> Result<Genesis, Failed> {
         let threshold = u32::try_from(keys.len() / 2 + 1)?;
         let request = self.request();
+
         Ok(Genesis {
             v: 1,
             format: 1,

@@ -75,6 +75,7 @@ impl Federation {
         let testbed = Testbed::new(directory).await?;
         let names = plan.members.iter().filter(|member| member.1 == Where::Site).map(|member| member.0);
         let sites = testbed.sites(&names.collect::<Vec<_>>()).await?;
+
         // Each member has a network of its own, so all can use the same port.
         let extra = "listen.names: ['0.0.0.0:53']".to_owned();
         let mut settings = Settings { extra, timings: plan.timings, ..Settings::default() };
@@ -88,12 +89,14 @@ impl Federation {
             settings.networks.push(network(&space)?);
             clusters.push(site);
         }
+
         for site in &sites {
             kubernetes::prepare(site, plan.guards).await.with_context(|| format!("preparing {}", site.name()))?;
         }
         for (at, (one, _)) in plan.members.iter().enumerate().filter(|_| !plan.delay.is_zero()) {
             plan.members[..at].iter().try_for_each(|(other, _)| testbed.delay(one, other, plan.delay))?;
         }
+
         let sink = Sink::listen(testbed.host()).await?;
         let mut kit = verbund_kit::Federation::found(settings, Some(directory)).await.context("founding")?;
         kit.grow(plan.members.len()).await?;
@@ -103,6 +106,7 @@ impl Federation {
                 federation.register(member).await.with_context(|| format!("the cluster of member {member}"))?;
             }
         }
+
         let (name, organisation) = (federation.name(0), federation.organisation());
         let bind = ["--context", name, "role", "bind", "admin", "softwarebetreiber", "--org", organisation];
         federation.cli().run(&bind)?;

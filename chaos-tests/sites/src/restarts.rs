@@ -61,6 +61,7 @@ pub async fn restart(
 ) -> Result<(Duration, Option<Duration>)> {
     let before = writers(federation, workloads)?;
     let (begin, now) = (federation.sink.now(), Instant::now());
+
     let stopped = match part {
         Part::Daemon => {
             federation.kit.sites[member].terminate()?;
@@ -86,8 +87,10 @@ pub async fn restart(
             stopped
         }
     };
+
     tokio::time::sleep(LOOK_ON).await;
     let after = writers(federation, workloads).with_context(|| federation.kit.logs())?;
+
     let mut longest = None;
     for (before, after) in before.iter().zip(&after) {
         let same = |writing: &Writing| (writing.pod.clone(), writing.epoch, writing.first);

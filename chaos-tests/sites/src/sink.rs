@@ -103,6 +103,7 @@ fn note(writings: &Mutex<Vec<Writing>>, own: &mut Option<usize>, line: &str, now
         writing.writes += 1;
         return;
     }
+
     let mut fields = line.split_whitespace().map(str::to_owned);
     let (Some(workload), Some(epoch), Some(cluster), Some(pod)) =
         (fields.next(), fields.next(), fields.next(), fields.next())
@@ -110,6 +111,7 @@ fn note(writings: &Mutex<Vec<Writing>>, own: &mut Option<usize>, line: &str, now
         return;
     };
     let Ok(epoch) = epoch.parse() else { return };
+
     *own = Some(writings.len());
     writings.push(Writing {
         workload,

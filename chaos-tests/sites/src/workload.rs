@@ -32,6 +32,7 @@ impl Sample {
             Mode::Parallel => json!({ "parallel": { "copies": 1 } }),
             Mode::Exclusive(fence) => json!({ "exclusive": { "fence": fence } }),
         };
+
         json!({
             "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": self.name },
             "spec": {
@@ -57,6 +58,7 @@ impl Sample {
             self.sink.ip(),
             self.sink.port()
         );
+
         json!({
             "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "writer" },
             "spec": {

@@ -70,6 +70,7 @@ impl Cgroup {
                     inherit(&above, &directory)?;
                 }
             }
+
             if hierarchy.is_v2 {
                 delegate(&directory)?;
             } else if hierarchy.options.split(',').any(|option| option == "cpu") {
@@ -80,6 +81,7 @@ impl Cgroup {
                 fs::create_dir(&host)?;
             }
         }
+
         Ok(())
     }
 

@@ -52,12 +52,14 @@ impl Image {
             full && !tag.is_empty() && !tag.contains('/'),
             "{reference} is not a full reference such as verbund.de/name:tag"
         );
+
         let (entries, command) = (BTreeMap::new(), Vec::new());
         let mut image = Self { reference: reference.to_owned(), entries, command, stop_signal: None };
         for directory in ["etc", "proc", "sys", "dev", "run", "tmp"] {
             let mode = if directory == "tmp" { 0o1777 } else { 0o755 };
             image.entries.insert(directory.into(), Entry::Directory { mode });
         }
+
         let users = "root:x:0:0:root:/:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n";
         image.add(ImageFile::text("/etc/passwd", users, 0o644))?;
         image.add(ImageFile::text("/etc/group", "root:x:0:\nnogroup:x:65534:\n", 0o644))?;

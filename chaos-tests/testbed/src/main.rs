@@ -55,6 +55,7 @@ async fn up(options: &Options, sites: u8, names: &[String], services: bool, post
         [] => NAMES.into_iter().take(sites.into()).collect(),
         names => names.iter().map(String::as_str).collect(),
     };
+
     println!("starting {} ...", names.join(", "));
     let start = Instant::now();
     let mut testbed = Testbed::new(&options.directory).await?;
@@ -69,6 +70,7 @@ async fn up(options: &Options, sites: u8, names: &[String], services: bool, post
             return testbed.stop().await;
         }
     }
+
     // Do this before any output, so that the sites keep running even if writing the output fails.
     testbed.keep()?;
     println!("ready after {:.1} s\n", start.elapsed().as_secs_f64());

@@ -96,6 +96,7 @@ pub(crate) fn create_space(slot: u8, name: &str, number: u8) -> Result<()> {
 fn pod_rules(slot: u8, number: u8) -> String {
     let (pods, service, address) = (pods(slot, number), first_service(slot, number), address(slot, number));
     let lead = format!("ip daddr {service} tcp dport 443 dnat to {address}:6443");
+
     format!(
         "table ip pods {{
  chain leaving {{
@@ -212,6 +213,7 @@ mod tests {
             cut_off: BTreeSet::from(["c".into()]),
             settings: BTreeMap::new(),
         };
+
         let rules = losses(&state);
         assert!(
             rules.contains("ip saddr 10.163.0.11 ip daddr 10.163.0.12 numgen random mod 1000 < 200 drop"),

@@ -33,11 +33,13 @@ pub(crate) fn status(directory: &Path) -> Result<()> {
         println!("no testbed is up");
         return Ok(());
     }
+
     for other in directories {
         let own = if directory.canonicalize().ok().as_ref() == Some(&other) { "" } else { " (another directory)" };
         println!("{}{own}", other.display());
         let testbed = Testbed::attach(&other)?;
         sites(&testbed);
+
         for site in testbed.started() {
             let dead: Vec<_> = Component::ALL.into_iter().filter(|component| !site.is_alive(*component)).collect();
             let processes = site.processes()?.len();

@@ -252,6 +252,7 @@ impl Site {
         fs::create_dir_all(self.layout.run())?;
         // After a power failure that another process caused, the state still lists the components that have ended.
         self.processes().retain(|_, process| process.is_alive());
+
         for component in [Component::Etcd, Component::Containerd, Component::ApiServer] {
             self.ensure_started(component)?;
         }
@@ -262,8 +263,10 @@ impl Site {
         .await?;
         self.load(&Image::pause()?).await?;
         self.load(&Image::busybox()?).await?;
+
         let client = self.client().await?;
         self.wait_for(Component::ApiServer, || cluster::api_answers(&client)).await?;
+
         let began = k8s_openapi::jiff::Timestamp::now();
         for component in [Component::ControllerManager, Component::Scheduler, Component::Kubelet] {
             self.ensure_started(component)?;

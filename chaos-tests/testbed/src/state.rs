@@ -63,6 +63,7 @@ impl State {
                 bail!("a testbed in {} is up already; stop it first", directory.display());
             }
         }
+
         let others = all()?;
         for slot in 0..SLOTS {
             if others.iter().any(|other| other.slot == slot) || network::is_taken(slot)? {
@@ -81,6 +82,7 @@ impl State {
             state.save()?;
             return Ok(state);
         }
+
         bail!("all {SLOTS} testbeds of this machine are taken, or 10.160.0.0 and following are in use")
     }
 

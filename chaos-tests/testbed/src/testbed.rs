@@ -149,6 +149,7 @@ impl Testbed {
 
     fn make_space(&self, name: &str, cluster: bool) -> Result<Space> {
         check_name(name)?;
+
         let (slot, number) = {
             let mut state = self.state();
             let directory = state.directory.join(name);
@@ -160,6 +161,7 @@ impl Testbed {
             if state.spaces.contains_key(name) {
                 bail!("the testbed has a site {name} already");
             }
+
             let number = state.spaces.values().map(|space| space.number).max().unwrap_or(0) + 1;
             ensure!(number <= network::SPACES, "a testbed has at most {} sites", network::SPACES);
             state.spaces.insert(name.to_owned(), SpaceState { number, cluster, ..SpaceState::default() });
@@ -167,6 +169,7 @@ impl Testbed {
             state.save()?;
             (state.slot, number)
         };
+
         network::create_space(slot, name, number)?;
         Cgroup::of_space(slot, name).create()?;
         Space::of(&self.shared, name)

@@ -23,6 +23,7 @@ fn flipped_bit_invalidates_a_signed_request() {
     let (site, invited) = world.invite("west", "land").unwrap();
     let good = world.request(&site, &invited).unwrap().to_bytes();
     let before = world.state.head().state;
+
     for at in 0..good.len() {
         for bit in 0..8 {
             let mut forged = good.clone();
@@ -35,6 +36,7 @@ fn flipped_bit_invalidates_a_signed_request() {
             world.state = whole;
         }
     }
+
     let taken = world.apply_bytes(&good).outcome;
     assert!(matches!(taken, Some(Outcome::Accepted(_))), "positive control: {taken:?}");
     assert_ne!(world.state.head().state, before);
@@ -62,12 +64,14 @@ fn flipped_bit_invalidates_an_invitation() {
     let bytes = BASE64URL_NOPAD.decode(good.to_text().strip_prefix(PREFIX).unwrap().as_bytes()).unwrap();
     let read = |bytes: &[u8]| InvitationToken::from_text(&format!("{PREFIX}{}", BASE64URL_NOPAD.encode(bytes)));
     assert_eq!(read(&bytes), Ok(good.clone()), "positive control");
+
     let body = bytes.len() - 8;
     for at in 0..bytes.len() {
         for bit in 0..8 {
             let mut forged = bytes.clone();
             forged[at] ^= 1 << bit;
             assert!(read(&forged).is_err(), "byte {at}, bit {bit}");
+
             // The checksum does not stop an attacker. With a new checksum, the one-time key is not an invited one.
             let sum = sha256(&forged[..body]);
             forged[body..].copy_from_slice(&sum.0[..8]);

@@ -20,6 +20,7 @@ const CONNECTIONS: usize = 5;
 fn first_applied_request_uses_up_the_invitation() {
     let mut world = World::new().unwrap();
     let (site, invited) = world.invite("west", "land").unwrap();
+
     let mut all = Vec::new();
     for _ in 0..TIMES {
         let node = Person::new(Algorithm::P256).unwrap();
@@ -30,6 +31,7 @@ fn first_applied_request_uses_up_the_invitation() {
         let proofs = Proofs { node: Der(node.key.sign(&binding).unwrap()), issuing };
         all.push(world.says(&invited, Command::RequestAdmission { request, proofs }).unwrap());
     }
+
     let open = world.state.clone();
     for first in [0, TIMES / 2, TIMES - 1] {
         world.state = open.clone();
@@ -55,6 +57,7 @@ async fn contact_accepts_one_of_fifty_requests() {
     for _ in 0..CONNECTIONS {
         contacts.push(Contact::of(&federation.sites[0]).await.unwrap());
     }
+
     let mut tasks = Vec::new();
     for number in 0..TIMES {
         let node = SoftwareKey::generate(Algorithm::P256).unwrap();
@@ -67,11 +70,13 @@ async fn contact_accepts_one_of_fifty_requests() {
     for task in tasks {
         answers.push(task.await.unwrap());
     }
+
     let (taken, refused): (Vec<_>, Vec<_>) = answers.into_iter().partition(|answer| answer.status == StatusCode::OK);
     assert_eq!(taken.len(), 1, "accepted requests of {TIMES}: {taken:?}");
     for answer in refused {
         assert_eq!(answer.refusal().unwrap(), "invitationSpent", "{answer:?}");
     }
+
     federation.approve(site, 1).await.unwrap();
     let nodes = federation.cli.json(&["--context", "coordinator-1", "list", "nodes"]).unwrap();
     let of_site = nodes["items"].as_array().unwrap().iter().filter(|node| node["spec"]["site"] == "s2").count();

@@ -46,6 +46,7 @@ async fn joins(cli: &UserCli, data: &Path, pin: Pin, identity: Arc<LiveIdentity>
     let kind = Listener::Peers { joining: true };
     let mut acceptor = Acceptor::start(listener, kind, trust, &identity, Limits::default()).unwrap();
     let counters = acceptor.watch_counters();
+
     let (said, heard) = tokio::sync::oneshot::channel();
     let serving = tokio::spawn(async move {
         let Some(mut accepted) = acceptor.next().await else { return };
@@ -53,6 +54,7 @@ async fn joins(cli: &UserCli, data: &Path, pin: Pin, identity: Arc<LiveIdentity>
         let read = accepted.stream.read_exact(&mut first).await;
         let _ = said.send(if read.is_ok() { first } else { Vec::new() });
     });
+
     let token = InvitationToken {
         federation: FederationId(sha256(b"some federation")),
         federation_name: "dvc".parse().unwrap(),
@@ -66,6 +68,7 @@ async fn joins(cli: &UserCli, data: &Path, pin: Pin, identity: Arc<LiveIdentity>
     };
     let file = cli.path("invitation");
     std::fs::write(&file, token.to_text()).unwrap();
+
     // Otherwise `verbund join` would send the request of an earlier run again.
     let _ = std::fs::remove_file(data.join("join.json"));
     let arguments = ["join", &file.display().to_string(), "--data-dir", &data.display().to_string()].map(String::from);
@@ -74,6 +77,7 @@ async fn joins(cli: &UserCli, data: &Path, pin: Pin, identity: Arc<LiveIdentity>
     let all = [&arguments[..], &rest[..]].concat();
     let joining = tokio::task::spawn_blocking(move || cli.say(&all.iter().map(String::as_str).collect::<Vec<_>>()));
     let spoken = joining.await.unwrap().unwrap();
+
     serving.abort();
     (spoken, counters(), heard.await.unwrap_or_default())
 }

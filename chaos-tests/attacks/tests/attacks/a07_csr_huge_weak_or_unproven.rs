@@ -59,10 +59,12 @@ fn altered_request_never_proves_another_key() {
     let mut slowest = Duration::ZERO;
     let all =
         [&PKCS_ECDSA_P256_SHA256, &PKCS_ECDSA_P384_SHA384, &PKCS_ECDSA_P256_SHA256, &PKCS_ECDSA_P384_SHA384].map(good);
+
     for case in 0..CASES {
         let request = all[case % all.len()].clone();
         let key = ProvenKey::from_csr(&request).unwrap();
         let signed = X509CertificationRequest::from_der(&request).unwrap().1.certification_request_info.raw.to_vec();
+
         let mut altered = request.clone();
         for _ in 0..rng.random_range(1..6) {
             let at = rng.random_range(0..altered.len());
@@ -73,6 +75,7 @@ fn altered_request_never_proves_another_key() {
                 _ => altered.insert(at, rng.random()),
             }
         }
+
         let since = Instant::now();
         let answer = ProvenKey::from_csr(&altered);
         slowest = slowest.max(since.elapsed());
@@ -82,6 +85,7 @@ fn altered_request_never_proves_another_key() {
             assert!(whole && believed == key, "case {case}");
         }
     }
+
     println!("{CASES} altered requests; the slowest answer took {slowest:?} (goal: 10 ms)");
 }
 

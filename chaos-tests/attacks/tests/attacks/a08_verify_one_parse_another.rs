@@ -39,6 +39,7 @@ fn flipped_bits_never_change_an_accepted_payload() {
     let several: Vec<Envelope> =
         ["one", "two", "three"].map(|name| world.administrator_says(entry(name)).unwrap()).into();
     let of_three = in_a_batch(&world, &several).swap_remove(1);
+
     for (what, good) in [("alone", alone), ("one of three", of_three)] {
         let bytes = good.to_bytes();
         for at in 0..bytes.len() {
@@ -54,6 +55,7 @@ fn flipped_bits_never_change_an_accepted_payload() {
                 world.state = before;
             }
         }
+
         assert!(matches!(world.apply(&good), Outcome::Accepted(_)), "positive control: {what}");
     }
 }
@@ -70,6 +72,7 @@ fn signature_is_invalid_for_other_bytes() {
     let behind = Envelope { payload: [&mine.payload[..], b" "].concat(), ..mine.clone() };
     let Authentication::Batch { signature, .. } = two[0].authentication.clone() else { panic!("a batch") };
     let root_as_statement = Envelope { authentication: Authentication::Direct { signature }, ..mine.clone() };
+
     let cases = [
         ("another statement's signature", lent(&other, &mine)),
         ("another statement's proof in the batch", lent(&other, &two[0])),
@@ -83,6 +86,7 @@ fn signature_is_invalid_for_other_bytes() {
         assert!(matches!(outcome, Outcome::Refused(_)), "{what}: {outcome:?}");
         world.state = before;
     }
+
     assert!(matches!(world.apply(&two[0]), Outcome::Accepted(_)), "positive control");
 }
 
@@ -92,6 +96,7 @@ fn json_rejects_duplicate_and_unknown_fields() {
     let envelope = world.administrator_says(entry("mine")).unwrap();
     let text = serde_json::to_string(&envelope).unwrap();
     assert_eq!(serde_json::from_str::<Envelope>(&text).unwrap(), envelope, "positive control");
+
     let fields: Value = serde_json::from_str(&text).unwrap();
     for (field, value) in fields.as_object().unwrap() {
         for twice in [
@@ -102,6 +107,7 @@ fn json_rejects_duplicate_and_unknown_fields() {
         }
     }
     assert!(serde_json::from_str::<Envelope>(&format!("{{\"x\":1,{}", &text[1..])).is_err());
+
     // Do the same one level deeper, within the statement.
     let payload = String::from_utf8(envelope.payload.clone()).unwrap();
     assert!(Statement::from_payload(payload.as_bytes()).is_ok(), "positive control");
@@ -110,9 +116,11 @@ fn json_rejects_duplicate_and_unknown_fields() {
         let twice = format!("{{\"{field}\":{value},{}", &payload[1..]);
         assert!(Statement::from_payload(twice.as_bytes()).is_err(), "{field} twice");
     }
+
     let inner = payload.replace("\"text\":\"mine\"", "\"text\":\"mine\",\"text\":\"other\"");
     assert_ne!(inner, payload, "VOID: nothing was replaced");
     assert!(Statement::from_payload(inner.as_bytes()).is_err(), "a key twice within a document");
+
     for more in ["{}", "x", "\0"] {
         assert!(
             Statement::from_payload(format!("{payload}{more}").as_bytes()).is_err(),

@@ -35,9 +35,11 @@ async fn server_with_tickets(identity: &TlsIdentity) -> SocketAddr {
     let builder = builder.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
     let mut config = builder.with_single_cert(chain, key).unwrap();
     config.alpn_protocols = vec![ALPN.as_bytes().to_vec()];
+
     let acceptor = TlsAcceptor::from(Arc::new(config));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
+
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
             let Ok(mut tls) = acceptor.accept(stream).await else { continue };
@@ -58,17 +60,20 @@ async fn tls_sessions_are_never_resumed() {
     let lifetime = Duration::from_secs(3600);
     let now = SystemTime::now().into();
     let identity = keys.ca().issue_identity(Subject::Node(node), vec![], vec![], lifetime, now).unwrap();
+
     let elsewhere = client(&identity, ALPN).unwrap();
     let server = server_with_tickets(&identity).await;
     let (first, second) =
         (handshake(&elsewhere, server).await.unwrap().unwrap(), handshake(&elsewhere, server).await.unwrap().unwrap());
     assert!(is_full(first) && !is_full(second), "control: this client resumes if it can: {first:?}, {second:?}");
+
     let client = client(&identity, ALPN).unwrap();
     let address: SocketAddr = federation.sites[0].peer_address().parse().unwrap();
     for _ in 0..3 {
         let kind = handshake(&client, address).await.unwrap().expect("control: a member can connect");
         assert!(is_full(kind), "the server resumed a session: {kind:?}");
     }
+
     federation.exclude(1, 0, &[]).unwrap();
     for _ in 0..3 {
         let refused =

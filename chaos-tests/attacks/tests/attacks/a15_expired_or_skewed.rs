@@ -56,12 +56,14 @@ fn wrong_clock_rejects_only_expired_certificates() {
     let bundle = Bundle { sequence: 1, domains: [domain(&short), domain(&long)].into(), ..Bundle::default() };
     let clock = Arc::new(Clock(Mutex::new(0)));
     let trust = Trust::with_clock(bundle, clock.clone());
+
     // Valid for one day, as a node's certificate is, and for 90 days.
     let (day, quarter) = (chain(&leaf(&short, 2, 1)), chain(&leaf(&long, 3, 90)));
     let at = |shift: i64, chain: &[CertificateDer<'static>]| {
         *clock.0.lock().unwrap() = shift;
         trust.check(chain, Role::Client).map(drop)
     };
+
     for shift in [0, 5 * MINUTE, HOUR, -4 * MINUTE] {
         assert_eq!(
             (at(shift, &day), at(shift, &quarter)),
@@ -69,13 +71,16 @@ fn wrong_clock_rejects_only_expired_certificates() {
             "control: a clock that is wrong by {shift} s is tolerated"
         );
     }
+
     let late = at(30 * DAY, &day).unwrap_err();
     assert!(matches!(late, TrustError::Expired { .. }) && late.to_string().contains("compare the clocks"), "{late}");
     assert_eq!(at(30 * DAY, &quarter), Ok(()), "a certificate that is still valid was refused");
+
     for shift in [-HOUR, -30 * DAY] {
         let early = at(shift, &day).unwrap_err().to_string();
         assert!(early.contains("not yet valid") || early.contains("compare the clocks"), "{early}");
     }
+
     assert_eq!(at(0, &day), Ok(()), "the certificate must be valid again once the clock is right");
 }
 
@@ -94,6 +99,7 @@ fn statements_signed_by_a_wrong_clock_are_refused() {
             },
         )
     };
+
     type IsExpected = fn(&Refusal) -> bool;
     let cases: [(i64, IsExpected); 5] = [
         (-HOUR, |refusal| matches!(refusal, Refusal::Expired { .. })),
@@ -107,10 +113,12 @@ fn statements_signed_by_a_wrong_clock_are_refused() {
         let outcome = world.apply(&envelope);
         assert!(matches!(&outcome, Outcome::Refused(refusal) if is_expected(refusal)), "{shift} s: {outcome:?}");
     }
+
     for (number, shift) in [0, 5 * MINUTE - 1, -5 * MINUTE].into_iter().enumerate() {
         let envelope = world.administrator.sign(&said(&world, 200 + number as u64, shift)).unwrap();
         world.accepts(&envelope).unwrap_or_else(|error| panic!("control, {shift} s: {error}"));
     }
+
     // An invitation that has expired.
     let (site, invited) = world.invite("west", "land").unwrap();
     world.now += 2 * 60 * 60 * 1000;

@@ -25,6 +25,7 @@ fn all_replicas_refuse_an_unauthorised_entry_alike() {
         |key| Command::CreateUser { organisation: "kost".parse().unwrap(), user: "mallory".parse().unwrap(), key };
     let create = make_admin(stranger.public());
     let good = world.administrator_says(create.clone()).unwrap();
+
     let Authentication::Direct { signature } = good.authentication.clone() else { panic!("signed alone") };
     let mut forged = signature.clone();
     forged[7] ^= 1;
@@ -32,6 +33,7 @@ fn all_replicas_refuse_an_unauthorised_entry_alike() {
     // The author is registered but lacks the right: coordinators cannot create users.
     let without_right = world.says(&world.coordinators[0], create.clone()).unwrap();
     let a_strangers = world.says(&stranger, create).unwrap();
+
     let cases: [(&str, Vec<u8>, bool); 6] = [
         ("a forged signature", with(forged).to_bytes(), true),
         ("no signature", with(vec![]).to_bytes(), true),
@@ -41,12 +43,14 @@ fn all_replicas_refuse_an_unauthorised_entry_alike() {
         // An honest leader appends this entry, too, because rights are only checked when an entry is applied.
         ("signed without the right", without_right.to_bytes(), false),
     ];
+
     let mut replicas: Vec<State> = (0..REPLICAS).map(|_| world.state.clone()).collect();
     for (what, envelope, alarming) in &cases {
         let entry = Entry { stamp: world.now, envelope: envelope.clone() }.to_bytes();
         let at = LogId { term: 1, node: NodeId::mint(0, 1).0, index: replicas[0].applied().index + 1 };
         let users = replicas[0].users().count();
         let all: Vec<Applied> = replicas.iter_mut().map(|state| apply(state, at, &entry)).collect();
+
         assert!(matches!(all[0].outcome, Some(Outcome::Refused(_))), "{what}: {:?}", all[0].outcome);
         assert!(all.iter().all(|applied| *applied == all[0]), "{what}: replicas differ");
         assert!(replicas.iter().all(|state| state.head() == replicas[0].head()), "{what}: hashes differ");
@@ -54,9 +58,11 @@ fn all_replicas_refuse_an_unauthorised_entry_alike() {
         let alarmed = matches!(&all[0].alarm, Some(Alarm::UnauthorisedEntry { at: found, .. }) if *found == at);
         assert_eq!(alarmed, *alarming, "{what}: {:?}", all[0].alarm);
     }
+
     // Bytes that cannot be parsed as an entry.
     let at = LogId { index: replicas[0].applied().index + 1, ..world.next() };
     let all: Vec<Applied> = replicas.iter_mut().map(|state| apply(state, at, &[0xff; 40])).collect();
     assert!(all.iter().all(|applied| *applied == all[0] && applied.alarm.is_some()), "{all:?}");
+
     assert!(matches!(world.apply(&good), Outcome::Accepted(_)), "positive control");
 }

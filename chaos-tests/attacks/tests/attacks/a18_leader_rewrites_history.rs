@@ -44,6 +44,7 @@ fn changed_record_changes_every_later_head() {
     let (start, honest) = history(&mut world);
     let heads = chained(start, &honest);
     assert_eq!(heads.last(), Some(&world.state.head().chain), "control: records and state have the same chain");
+
     let at = 5;
     let mut time = honest.clone();
     time[at].time += 1;
@@ -69,12 +70,14 @@ fn changed_record_changes_every_later_head() {
         ("two swapped records", exchanged),
         ("an inserted record", put_in),
     ];
+
     for (what, records) in &cases {
         let theirs = chained(start, records);
         assert_eq!(theirs[..at], heads[..at], "{what}: an earlier head has changed");
         let same = theirs.iter().enumerate().skip(at).any(|(place, hash)| heads.get(place) == Some(hash));
         assert!(!same, "{what}: a later head has not changed");
     }
+
     // The same records do not fit the start of another federation's chain.
     assert_ne!(chain_start(world.state.genesis()), chain_start(b"another genesis"));
     assert_ne!(chained(chain_start(b"another genesis"), &honest).last(), heads.last());

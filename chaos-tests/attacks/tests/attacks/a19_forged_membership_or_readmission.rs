@@ -23,6 +23,7 @@ fn admission_needs_two_different_coordinators() {
     let Accepted::Waiting { subject, need: 2, .. } = world.accepts(&request).unwrap() else {
         panic!("one approval was enough")
     };
+
     let approve = || Command::Approve { subject };
     let stranger = Person::new(Algorithm::P384).unwrap();
     let others =
@@ -34,13 +35,16 @@ fn admission_needs_two_different_coordinators() {
         assert!(matches!(outcome, Outcome::Refused(_)), "{who}: {outcome:?}");
         world.state = before;
     }
+
     world.coordinator_does(0, approve()).unwrap();
     world.coordinator_does(0, approve()).unwrap();
     assert!(!world.has_site("west").unwrap(), "two approvals of one coordinator admitted the site");
+
     // An approval of something else does not count.
     let other = world.says(&world.coordinators[1], Command::Approve { subject: Hash([7; 32]) }).unwrap();
     assert!(matches!(world.apply(&other), Outcome::Refused(Refusal::NotFound { .. })));
     assert!(!world.has_site("west").unwrap());
+
     let admitted = world.coordinator_does(1, approve()).unwrap();
     assert!(matches!(admitted, Accepted::Admitted { .. }) && world.has_site("west").unwrap(), "positive control");
 }
@@ -55,6 +59,7 @@ fn leader_cannot_add_voters() {
     let Accepted::Admitted { node: second } = world.coordinator_does(1, Command::Approve { subject }).unwrap() else {
         panic!()
     };
+
     let first = NodeId::mint(0, 1);
     let members = |voters: &[NodeId], learners: &[NodeId]| Membership {
         configs: vec![voters.iter().copied().collect::<BTreeSet<_>>()],
@@ -62,7 +67,9 @@ fn leader_cannot_add_voters() {
     };
     let (current, basis) = (members(&[first], &[]), world.state.applied().index);
     let vet = |proposed: &Membership| world.state.vet_membership(&current, proposed, basis);
+
     assert_eq!(vet(&members(&[first], &[second])), Ok(()), "positive control: an admitted node becomes a learner");
+
     let forged = [
         ("another node as the only voter", members(&[second], &[])),
         ("one more voter than the plan has", members(&[first, second], &[])),
@@ -73,6 +80,7 @@ fn leader_cannot_add_voters() {
     for (what, proposed) in &forged {
         assert!(vet(proposed).is_err(), "the membership was accepted: {what}");
     }
+
     let ahead = world.state.vet_membership(&current, &members(&[first], &[second]), basis + 1);
     assert!(matches!(ahead, Err(VetError::BasisAhead { .. })), "a plan that is not applied yet was used: {ahead:?}");
 }
@@ -122,8 +130,10 @@ fn exclusion_needs_enough_coordinators() {
     let mut world = World::new().unwrap();
     let (site, _) = admitted(&mut world);
     let mut signed = exclusion(&world, &site);
+
     let alone = record(&mut world, &signed);
     assert!(matches!(alone, Outcome::Refused(Refusal::BadDirective { .. })), "one of two signatures: {alone:?}");
+
     let mut twice = signed.clone();
     twice.signatures.push(signed.signatures[0].clone());
     let repeated = record(&mut world, &twice);
@@ -131,6 +141,7 @@ fn exclusion_needs_enough_coordinators() {
         matches!(repeated, Outcome::Refused(Refusal::BadDirective { .. })),
         "the same signature twice: {repeated:?}"
     );
+
     let mut with_another = signed.clone();
     sign(&mut with_another, &Person::new(Algorithm::P384).unwrap());
     assert!(matches!(
@@ -138,6 +149,7 @@ fn exclusion_needs_enough_coordinators() {
         Err(DirectiveError::UnknownSigner { .. })
     ));
     assert!(!world.state.is_excluded_site(&site.domain.site));
+
     sign(&mut signed, &world.coordinators[1]);
     let both = record(&mut world, &signed);
     assert!(matches!(both, Outcome::Accepted(_)), "positive control: {both:?}");

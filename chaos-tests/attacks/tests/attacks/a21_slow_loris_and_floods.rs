@@ -156,11 +156,13 @@ async fn resets(line: PeerConnection) -> u32 {
     head.extend_from_slice(b"/livez");
     head.extend_from_slice(&[0x01, 9]);
     head.extend_from_slice(b"localhost");
+
     let (mut reader, mut writer) = tokio::io::split(line);
     let reading = tokio::spawn(async move {
         let mut some = [0; 4096];
         while matches!(reader.read(&mut some).await, Ok(length) if length > 0) {}
     });
+
     let mut sent = 0;
     let mut out = [PREFACE, &frame(SETTINGS, 0, 0, &[])].concat();
     for number in 0..RESETS {
@@ -174,6 +176,7 @@ async fn resets(line: PeerConnection) -> u32 {
             (sent, out) = (number + 1, Vec::new());
         }
     }
+
     tokio::time::timeout(TIMEOUT, reading).await.expect("the flooding connection stayed open").unwrap();
     sent
 }

@@ -54,6 +54,7 @@ fn command_line_rejects_yaml_bombs() {
     let directory = tempfile::tempdir().unwrap();
     let cli = UserCli::at(directory.path()).unwrap();
     let bounds = BOUNDS.map(String::from);
+
     let render = |text: &str| {
         let file = cli.path("file.yaml");
         std::fs::write(&file, text).unwrap();
@@ -63,8 +64,10 @@ fn command_line_rejects_yaml_bombs() {
         let output = cli.command_in(&bounds, &arguments).stdin(Stdio::null()).output().unwrap();
         (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned(), begun.elapsed())
     };
+
     let (code, said, _) = render(&workload(""));
     assert_eq!(code, Some(0), "positive control: {said}");
+
     let cases = [
         ("a bomb of anchors", laughs()),
         ("a bomb within a workload", workload(&format!("  x:\n{}", indented(&laughs())))),
@@ -139,6 +142,7 @@ fn document_depth_is_limited() {
 
 fn mutated(rng: &mut StdRng, good: &[u8]) -> Vec<u8> {
     let mut bytes = good.to_vec();
+
     for _ in 0..rng.random_range(1..8) {
         if bytes.is_empty() {
             break;
@@ -158,6 +162,7 @@ fn mutated(rng: &mut StdRng, good: &[u8]) -> Vec<u8> {
             }
         }
     }
+
     bytes
 }
 
@@ -174,6 +179,7 @@ fn mutated_input_panics_no_parser() {
     let envelope = world.administrator_says(command).unwrap();
     let record = world.apply_bytes(&envelope.to_bytes()).record.to_bytes();
     let entry = Entry { stamp: 1, envelope: envelope.to_bytes() }.to_bytes();
+
     let seeds: [Vec<u8>; 5] = [
         envelope.payload.clone(),
         envelope.to_bytes(),
@@ -181,6 +187,7 @@ fn mutated_input_panics_no_parser() {
         world.state.genesis().to_vec(),
         record,
     ];
+
     for case in 0..CASES {
         let bytes = mutated(&mut rng, &seeds[case % seeds.len()]);
         for (_, reads) in readers() {
@@ -190,6 +197,7 @@ fn mutated_input_panics_no_parser() {
         if let Ok(statement) = Statement::from_payload(&bytes) {
             assert_eq!(Statement::from_payload(&statement.to_payload()).unwrap(), statement, "case {case}");
         }
+
         // Entries by a leader must not cause a panic either, whatever they contain.
         let whole = world.state.clone();
         world.apply_bytes(&bytes);

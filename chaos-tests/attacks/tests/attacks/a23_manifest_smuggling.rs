@@ -69,6 +69,7 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
         database: None,
         amounts: Amounts::default(),
     };
+
     let scopes: Scopes = [
         ("v1", "ConfigMap", Scope::Namespaced),
         ("v1", "Pod", Scope::Namespaced),
@@ -79,6 +80,7 @@ fn judged(manifests: &[Value]) -> Result<usize, Unfit> {
     ]
     .map(|(api, kind, scope)| (ObjectKey::new(api, kind, None, "x").kind, scope))
     .into();
+
     let cluster = Cluster { name: &"kost-1".parse().unwrap(), listed: &BTreeSet::new(), scopes: &scopes };
     read(&copy, cluster).map(|manifests| manifests.len())
 }
@@ -96,6 +98,7 @@ fn smuggled() -> Vec<(&'static str, Value)> {
     let list =
         |item: &Value| json!({ "apiVersion": "v1", "kind": "List", "metadata": { "name": "l" }, "items": [item] });
     let side = json!([{ "name": "side", "image": "side:1", "securityContext": privileged }]);
+
     vec![
         ("a privileged container", pod_with("/containers/0/securityContext", privileged.clone())),
         (

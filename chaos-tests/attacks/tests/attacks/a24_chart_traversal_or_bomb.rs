@@ -113,6 +113,7 @@ fn unpacking_never_writes_outside_its_folder() {
     let scene = Scene::new();
     let good = scene.render(&packed(&archive(|_| {})));
     assert!(good.code == 0 && good.out.contains("ConfigMap"), "positive control: {good:?}");
+
     let before = scene.files();
     let away = scene.directory.path().join("written").display().to_string();
     let plain = EntryType::Regular;
@@ -121,6 +122,7 @@ fn unpacking_never_writes_outside_its_folder() {
         packed(&archive(|a| entry(a, &name, plain, "", b"x")))
     };
     scene.control(&up(3));
+
     let cases = [
         ("one up", up(1)),
         ("two up", up(2)),
@@ -141,6 +143,7 @@ fn unpacking_never_writes_outside_its_folder() {
             packed(&archive(|a| entry(a, "kfz/templates/passwd.yaml", EntryType::Link, "/etc/passwd", b""))),
         ),
     ];
+
     for (what, chart) in &cases {
         let said = scene.render(chart);
         assert_eq!(scene.files(), before, "{what} wrote something: {said:?}");
@@ -152,6 +155,7 @@ fn unpacking_never_writes_outside_its_folder() {
             "{what}"
         );
     }
+
     // Zeros, compressed to less than a hundredth of their size.
     let mut header = Header::new_ustar();
     header.set_path("kfz/templates/large.yaml").unwrap();
@@ -163,6 +167,7 @@ fn unpacking_never_writes_outside_its_folder() {
     bomb.truncate(bomb.len() - 1024);
     bomb.extend_from_slice(header.as_bytes());
     let chart = zeros(&bomb, BOMB);
+
     let said = scene.render(&chart);
     assert_eq!(said.code, 1, "{} bytes that unpack to {BOMB}: {said:?}", chart.len());
     assert_eq!(scene.files(), before);
@@ -190,6 +195,7 @@ fn altered_charts_write_no_files() {
     let whole = archive(|a| entry(a, "kfz/values.yaml", EntryType::Regular, "", b"a: 1\n"));
     scene.render(&packed(&whole));
     let before = scene.files();
+
     for case in 0..CASES {
         let mut bytes = whole.clone();
         if case % 2 == 0 {
@@ -204,6 +210,7 @@ fn altered_charts_write_no_files() {
             let at = rng.random_range(0..chart.len());
             chart[at] ^= 1 << rng.random_range(0..8);
         }
+
         let said = scene.render(&chart);
         assert!([0, 1].contains(&said.code), "case {case}: {said:?}");
         assert_eq!(scene.files(), before, "case {case} wrote something");

@@ -13,6 +13,7 @@ async fn cross_origin_requests_are_refused() {
     let person = federation.new_user("erika").unwrap();
     let mut connection = federation.connect(0, &person).await.unwrap();
     let paths = ["/v1/sites", "/v1/status", "/v1/watch?kinds=sites", "/v1/audit/export", "/v1/openapi.json"];
+
     for site in ["cross-site", "same-site"] {
         let headers = [("sec-fetch-site", site), ("sec-fetch-mode", "cors"), ("origin", "https://evil.example")];
         for path in paths {
@@ -27,6 +28,7 @@ async fn cross_origin_requests_are_refused() {
             assert_eq!(answer.problem().as_deref(), Some("cross-origin"), "{path}, {site}: {answer:?}");
         }
     }
+
     for site in ["same-origin", "none"] {
         let answer = connection.get_with("/v1/sites", &[("sec-fetch-site", site)]).await.unwrap();
         assert!(answer.status.is_success(), "control, {site}: {answer:?}");

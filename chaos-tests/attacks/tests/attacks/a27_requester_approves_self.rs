@@ -30,10 +30,12 @@ fn requester_cannot_approve_the_exception() {
         reason: "the second site is being built".to_owned(),
         until: world.now + 24 * 60 * 60 * 1000,
     };
+
     for command in [apply, ask.clone()] {
         let envelope = world.administrator_says(command).unwrap();
         world.accepts(&envelope).unwrap();
     }
+
     let approve = || Command::ApproveException { name: "near".parse().unwrap() };
     let approvals = |world: &World| world.state.exception(&"near".parse().unwrap()).unwrap().value.approvals.len();
     let own = world.administrator_says(approve()).unwrap();
@@ -42,13 +44,16 @@ fn requester_cannot_approve_the_exception() {
         matches!(outcome, Outcome::Refused(Refusal::NotAuthorised { .. })),
         "the requester approved the exception: {outcome:?}"
     );
+
     world.coordinator_does(0, approve()).unwrap();
     let again = world.coordinator_does(0, approve()).unwrap();
     assert!(matches!(again, Accepted::Unchanged { .. }), "a repeated approval had an effect: {again:?}");
     assert_eq!(approvals(&world), 1, "the same coordinator counted twice");
+
     // Coordinators cannot request exceptions, so no one has both roles.
     let by_coordinator = world.says(&world.coordinators[1], ask).unwrap();
     assert!(matches!(world.apply(&by_coordinator), Outcome::Refused(Refusal::NotAuthorised { .. })));
+
     world.coordinator_does(1, approve()).unwrap();
     assert_eq!(approvals(&world), 2, "positive control: two coordinators");
 }

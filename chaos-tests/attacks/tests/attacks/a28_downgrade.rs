@@ -33,6 +33,7 @@ async fn listeners_reject_tls_below_the_profile() {
         (site.admin_address(), "h2"),
         (site.agents_address(), "h2"),
     ];
+
     let good: [&[&str]; 4] = [
         &["-tls1_3", "-groups", "P-256"],
         &["-tls1_3", "-groups", "P-384"],
@@ -50,6 +51,7 @@ async fn listeners_reject_tls_below_the_profile() {
         ("finite fields", &["-tls1_3", "-groups", "ffdhe3072"]),
         ("Ed25519 and RSA signatures", &["-tls1_3", "-groups", "P-256", "-sigalgs", "ed25519:RSA-PSS+SHA256"]),
     ];
+
     for (address, alpn) in &listeners {
         for offer in good {
             let (agreed, said) = agrees(address, alpn, offer);
@@ -64,5 +66,6 @@ async fn listeners_reject_tls_below_the_profile() {
             assert!(!agreed, "{alpn}: {what}: {said}");
         }
     }
+
     assert_eq!(federation.leader(0).unwrap(), 0);
 }

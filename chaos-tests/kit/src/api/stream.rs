@@ -68,12 +68,14 @@ impl EnvelopeStream {
         let request = request(Method::POST, "/v1/envelopes/stream")
             .header(header::CONTENT_TYPE, ENVELOPES_TYPE)
             .header(header::ACCEPT, RESULTS_TYPE);
+
         let response = connection.send(request.body(body)?).await.context("opening an envelope stream")?;
         let (head, body) = response.into_parts();
         if head.status != StatusCode::OK {
             let body = body.collect().await?.to_bytes();
             anyhow::bail!("opening an envelope stream: {}: {}", head.status, String::from_utf8_lossy(&body));
         }
+
         let shared = Arc::new(Shared::default());
         shared.lock().out = Some(out);
         tokio::spawn(read(body, shared.clone()));

@@ -86,10 +86,12 @@ async fn exception(federation: &Federation, one: &Browser) -> Result<()> {
         let ask = ["exception", "request", name, "--workload", "kfz", "--reason", "the other one is being built"];
         federation.cli.run(&[&["--context", "s1"][..], &ask].concat())?;
     }
+
     // Exit code 8: another approval is needed.
     for (coordinator, code) in [("coordinator-1", 8), ("coordinator-2", 0)] {
         federation.cli.run_to(&["--context", coordinator, "exception", "approve", "near", "--yes"], &[code])?;
     }
+
     one.go("/evidence").await?;
     one.until("#exceptions .good", "in force").await?;
     one.click("#exceptions [href='/exceptions/near']").await?;
@@ -97,6 +99,7 @@ async fn exception(federation: &Federation, one: &Browser) -> Result<()> {
     one.click("#end [name=sure]").await?;
     one.click("#end button.grave").await?;
     one.until("#end", "The exception ended at").await?;
+
     // Ending an exception that was never approved refuses it.
     let end = ["--context", "coordinator-2", "exception", "end", "nearer", "--reason", "too near", "--yes"];
     federation.cli.run(&end)?;
@@ -194,6 +197,7 @@ async fn sealing_keys(one: &Browser, two: &Browser) -> Result<()> {
 async fn directive_as_file(federation: &Federation, one: &Browser, two: &Browser) -> Result<()> {
     let proposals = || federation.cli.json(&["--context", "s1", "get", "sealed-signatures"]);
     let before = proposals()?;
+
     one.go("/exclusion?site=s3").await?;
     one.fill("#reason", "they read along").await?;
     one.click("#begin button").await?;
@@ -202,6 +206,7 @@ async fn directive_as_file(federation: &Federation, one: &Browser, two: &Browser
     one.click("#sign [name=sure]").await?;
     one.click("#sign button.grave").await?;
     one.until("#sign", "One signature is missing. Save the file").await?;
+
     one.click("#sign form[action='/exclusion/file'] button").await?;
     let saved = || async {
         let mut files = std::fs::read_dir(federation.cli.path("downloads"))?.filter_map(Result::ok);
@@ -209,6 +214,7 @@ async fn directive_as_file(federation: &Federation, one: &Browser, two: &Browser
         Ok(file.context("no file was saved")?.path().display().to_string())
     };
     let (file, _) = until_async("the file", Duration::from_secs(60), saved).await?;
+
     two.go("/exclusion").await?;
     two.fill("#second [name=directive]", &file).await?;
     two.click("#second button").await?;
@@ -216,6 +222,7 @@ async fn directive_as_file(federation: &Federation, one: &Browser, two: &Browser
     two.click("#sign [name=sure]").await?;
     two.click("#sign button.grave").await?;
     two.until("#sign", "Enough coordinators have signed").await?;
+
     ensure!(proposals()? == before, "the log contains the secret proposal");
     Ok(())
 }
@@ -315,6 +322,7 @@ async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
     two.run("document.querySelector('#to-do [name=organisation]').value = 'o1'").await?;
     two.click("#to-do form[action='/tasks'] button").await?;
     two.until("h1", "Replace the shared printer").await?;
+
     one.go("/").await?;
     one.until("#waiting-others", "Replace the shared printer").await?;
     let status = federation.cli.say(&["--context", "s1", "status"])?;
@@ -322,8 +330,10 @@ async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
         status.out.contains("Replace the shared printer") && status.out.contains("close task directive-1-1"),
         "{status:?}"
     );
+
     federation.cli.run(&["--context", "s1", "task", "done", "directive-1-1", "--what", "It is a new one"])?;
     two.until("main", "It is a new one").await?;
+
     // The report is as recent as the answering site's records, which may be a moment behind.
     let report = || async {
         let out = federation.cli.path("exclusion.html");
@@ -342,6 +352,7 @@ async fn task(federation: &Federation, one: &Browser, two: &Browser) -> Result<(
         Ok(())
     };
     until_async("the task in the report", Duration::from_secs(60), report).await?;
+
     federation.cli.run(&["--context", "coordinator-1", "delete", "tasks", "directive-1-1", "--yes"])?;
     one.go("/record?member=o1").await?;
     one.until("main", "closed the task directive-1-1").await.map(drop)

@@ -32,6 +32,7 @@ async fn restart_moves_no_workload() {
     let (mut federation, operator) = federation().await;
     let leader = federation.leader(0).unwrap();
     let mut stops = Vec::new();
+
     for (site, round) in [((leader + 1) % 3, "follows"), (leader, "leads")] {
         let names = workloads(&federation, &operator, site, round).await;
         let watcher = federation.another(site).unwrap();
@@ -39,18 +40,21 @@ async fn restart_moves_no_workload() {
         let mut open = Placements::follow(&federation, site, &operator.author).await.unwrap();
         let mut placements = Placements::follow(&federation, watcher, &operator.author).await.unwrap();
         let before = placements.all().clone();
+
         let told = Instant::now();
         federation.sites[site].terminate().unwrap();
         stops.push(told.elapsed());
         let ended =
             open.until("the end of the watch", STOP, |_| anyhow::bail!("the watch is still open")).await.unwrap_err();
         assert!(!format!("{ended:#}").contains("the watch is still open"), "{ended:#}");
+
         tokio::time::sleep(AWAY).await;
         assert!(
             !federation.is_lost(site).unwrap(),
             "the site is lost, although it announced its restart\n{}",
             federation.logs()
         );
+
         federation.start(site).await.unwrap();
         // Without the announcement, the site would be reported as lost by now.
         tokio::time::sleep(AWAY).await;
@@ -59,6 +63,7 @@ async fn restart_moves_no_workload() {
         looked.unwrap_err();
         placements::expect_untouched(&federation, &before, placements.all(), &names).unwrap();
     }
+
     println!("daemons stopped within {stops:?}");
     assert!(stops.iter().min().unwrap() < &STOP, "{stops:?}");
 }

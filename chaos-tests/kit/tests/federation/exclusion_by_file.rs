@@ -185,13 +185,16 @@ async fn excluded_organisation_loses_its_sites_and_keys() {
         federation.reads(site, &theirs).await.unwrap();
         votes(&federation, site, out, node).await.unwrap();
     }
+
     let seen = federation.exclude_organisation_of(out, 1).unwrap();
     assert!(!seen["recordedAfterMs"].is_null(), "{seen}");
+
     for site in 0..out {
         federation.reads(site, &theirs).await.unwrap_err();
         votes(&federation, site, out, node).await.unwrap_err();
         assert!(!federation.is_connected(site, out).unwrap());
     }
+
     let read = |kind: &str, name: &str| federation.cli.json(&["--context", "s1", "get", kind, name]).unwrap();
     for (kind, name) in [("sites", "s3"), ("organisations", "o3")] {
         assert_eq!(read(kind, name)["status"]["standing"], "excluded", "{kind}/{name}");
@@ -216,10 +219,12 @@ async fn excluded_leader_is_replaced() {
     let federation = three().await;
     let out = federation.leader(0).unwrap();
     let at = (out + 1) % 3;
+
     // The coordinators' context uses s1. If s1 is the leader, it creates the directive for its own exclusion.
     let seen = federation.exclude(out, at, &[]).unwrap();
     assert!(!seen["recordedAfterMs"].is_null(), "{seen}");
     println!("the excluded site led; enforced: {}", seen["enforced"]);
+
     let node = federation.node_of(out, at).unwrap();
     let settled = || async {
         for site in (0..3).filter(|site| *site != out) {
@@ -231,6 +236,7 @@ async fn excluded_leader_is_replaced() {
         Ok(())
     };
     until_async("a leader and a voter among the remaining sites", TIMEOUT, settled).await.unwrap();
+
     // Writes continue without it.
     let context = federation.sites[at].name.as_str();
     let organisation = federation.sites[at].organisation.as_str();

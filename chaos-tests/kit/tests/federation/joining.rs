@@ -66,6 +66,7 @@ async fn fifty_simultaneous_requests(federation: &mut Federation) -> Result<()> 
     for number in 0..CONTACTS {
         contacts.push(Contact::of(&federation.sites[number % 3]).await?);
     }
+
     let mut tasks = Vec::new();
     for number in 0..TIMES {
         let node = SoftwareKey::generate(Algorithm::P256)?;
@@ -78,11 +79,13 @@ async fn fifty_simultaneous_requests(federation: &mut Federation) -> Result<()> 
     for task in tasks {
         answers.push(task.await??);
     }
+
     let taken = answers.iter().filter(|answer| answer.status == StatusCode::OK).count();
     ensure!(taken == 1, "{taken} of {TIMES} requests were accepted: {answers:?}");
     for answer in answers.iter().filter(|answer| answer.status != StatusCode::OK) {
         ensure!(answer.refusal()? == "invitationSpent", "{answer:?}");
     }
+
     federation.approve(site, 1).await?;
     federation.approve(site, 2).await?;
     let nodes = federation.cli.json(&["--context", "coordinator-1", "list", "nodes"])?;

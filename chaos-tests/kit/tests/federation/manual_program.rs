@@ -23,21 +23,26 @@ async fn printed_program_writes_and_reads_an_entry() {
             let text = |bytes| String::from_utf8(bytes).unwrap();
             (output.status.success(), text(output.stdout), text(output.stderr))
         };
+
         let (_, _, public) = run();
         assert!(public.starts_with("p256:"), "{public}");
+
         // The key is not registered yet.
         let (done, _, refused) = run();
         assert!(!done && refused.lines().count() == 1, "{refused}");
+
         let create = ["--context", "s1", "user", "create", name, "--org", "o1", "--key", public.trim()];
         let created = federation.cli.json(&create).unwrap();
         let bind = ["--context", "s1", "role", "bind", name, "cloud-service-anbieter", "--org", "o1"];
         federation.cli.run(&bind).unwrap();
+
         for _ in 0..2 {
             let (done, entry, said) = run();
             assert!(done, "{said}");
             let entry: Value = serde_json::from_str(&entry).unwrap();
             assert_eq!((&entry["metadata"]["name"], &entry["spec"]["document"]["title"]), (&name.into(), &name.into()));
         }
+
         let listed = federation.cli.json(&["--context", "s1", "list", "keys"]).unwrap().to_string();
         assert!(listed.contains(created["key"].as_str().unwrap()), "the key id in the output is not registered");
     }

@@ -153,6 +153,7 @@ async fn order_is_delivered_billed_and_ended() -> Result<()> {
 fn delivery(market: &Market<'_>, document: &str, request: &Canary) -> Result<()> {
     ensure!(market.order(document)?.out.contains("created"));
     ensure!(market.order(document)?.out.contains("unchanged"));
+
     let order = market.until_state("melde-db", "active")?;
     let access = &order["status"]["access"];
     ensure!(
@@ -160,14 +161,17 @@ fn delivery(market: &Market<'_>, document: &str, request: &Canary) -> Result<()>
             && access["password"].as_str().is_some_and(|it| it.len() == 32),
         "{order}"
     );
+
     ensure!(market.get(PROVIDER, "order melde-db")? == order && order["spec"]["request"]["reference"] == request.value);
     let theirs = market.get("s3", "order melde-db")?;
     ensure!(theirs["status"]["access"]["ciphertext"].is_string() && !request.occurs_in(theirs.to_string()), "{theirs}");
+
     let workload = market.get(CUSTOMER, "workload melde-db")?;
     ensure!(
         workload["spec"]["customer"] == "kiel" && workload.to_string().contains("max_connections=80"),
         "{workload}"
     );
+
     // The output of `get` is a document again.
     ensure!(market.order(&market.run(CUSTOMER, "get order melde-db -o yaml")?)?.out.contains("unchanged"));
     Ok(())

@@ -90,16 +90,19 @@ async fn lost_site(federation: &mut Federation, page: &Browser) -> Result<()> {
 /// The page continues through s2. Then that daemon hangs, which causes no error.
 async fn lost_daemon(federation: &mut Federation, page: &Browser) -> Result<()> {
     page.go("/").await?;
+
     federation.sites[0].kill()?;
     println!("the page's daemon killed: {:?}", page.until(MESSAGES, "Site s1: ").await?);
     page.until("#frame-source", "Reported by s2").await?;
     page.until("#where .good", "").await?;
+
     federation.sites[1].freeze()?;
     println!("its last daemon frozen: {:?}", page.until(MESSAGES, "No connection to s2 since").await?);
     page.until_gone("main .good").await?;
     page.go("/workloads").await?;
     page.until(MESSAGES, "No connection to s2 since").await?;
     page.until_gone("main .good").await?;
+
     // The reason is in the language of the page, too.
     page.go("/").await?;
     page.click(".languages [value=de]").await?;
@@ -109,6 +112,7 @@ async fn lost_daemon(federation: &mut Federation, page: &Browser) -> Result<()> 
     let mut words = german.lines().filter(|line| !line.contains("apps/v1/")).flat_map(str::split_whitespace);
     let english = words.find(|word| ["the", "is", "are", "not", "no", "of", "reading"].contains(word));
     ensure!(english.is_none(), "{english:?} in {german}");
+
     page.click(".languages [value=en]").await?;
     page.until(MESSAGES, "No connection to s2 since").await?;
     federation.sites[1].thaw()?;

@@ -57,16 +57,19 @@ async fn order(page: &Browser) -> Result<()> {
     page.until("#list", "PostgreSQL").await?;
     page.click("#list [href='/catalogue/postgresql']").await?;
     page.until("#plans", "140.00 € per month").await?;
+
     page.click("#plans [value=m]").await?;
     page.click("#plans button").await?;
     page.until("#key", "You do not have your organisation's key").await?;
     page.click("#key button").await?;
     page.until("#order", "Verbindungen").await?;
+
     page.fill("#name", "melde-db").await?;
     page.run("document.getElementById('parameter').value = '120'").await?;
     page.fill("#leitweg", "04011000-1234512345-07").await?;
     page.click("#order button").await?;
     page.until("main", "wrong check digits").await?;
+
     page.click("main .links a").await?;
     page.until_true("the typed values", "return document.getElementById('parameter')?.value === '120'").await?;
     page.run("document.getElementById('leitweg').value = '04011000-1234512345-06'").await?;

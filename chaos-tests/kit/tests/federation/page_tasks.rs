@@ -228,9 +228,11 @@ async fn outgrown_standby(federation: &Federation, page: &Browser, sample: &Work
         }
         json!({ "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": name }, "spec": spec })
     };
+
     federation.apply(0, "gross", &document("gross", &["s2"], 50))?;
     federation.apply(0, "klein", &document("klein", &["s1", "s2"], 1))?;
     let grown = document("klein", &["s1", "s2"], 20).to_string();
+
     page.go("/apply").await?;
     page.run(&format!("document.querySelector('#document').value = {}", json!(grown))).await?;
     page.click("#write button").await?;
@@ -238,10 +240,12 @@ async fn outgrown_standby(federation: &Federation, page: &Browser, sample: &Work
     page.until("#would", "20000").await?;
     page.click("#would button").await?;
     page.until("#frame-lead", warning).await?;
+
     let file = federation.cli.path("grown.json");
     std::fs::write(&file, grown)?;
     let said = federation.cli.say(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
     ensure!(said.err.contains(warning), "{said:?}");
+
     let delete = |name| federation.cli.run(&["--context", "s1", "delete", "workload", name, "--yes"]).map(drop);
     ["klein", "gross"].into_iter().try_for_each(delete)
 }
@@ -277,12 +281,14 @@ async fn rejection(federation: &Federation, page: &Browser, coordinator: &Browse
         "--reason",
         reason,
     ])?;
+
     coordinator.go("/todo").await?;
     coordinator.until("#waiting", "georedundancy for kfz").await?;
     coordinator.click("#waiting [href='/exceptions/near']").await?;
     coordinator.until("#end button", "Reject").await?;
     coordinator.fill("#end [name=reason]", "<b>too near").await?;
     coordinator.click("#end button").await?;
+
     for path in ["/", "/workloads/kfz", "/exceptions/near"] {
         page.go(path).await?;
         page.until("main", "rejected by coordinator 1").await?;

@@ -186,22 +186,26 @@ fn orders(shop: &Caller, desk: &Caller, from_internet: &Caller) -> Result<()> {
         answer.expect(200)["items"][0]["facts"]["provider"]["sites"]["s1"].is_string()
             && !answer.header("verbund-index").is_empty()
     );
+
     let mut order = json!({"name": "melde-db", "entry": "postgresql", "plan": "m", "request": {"reference": "B-1"}});
     from_internet.send("POST /v1/orders", &order)?.expect(404);
     ensure!(shop.send("POST /v1/orders", &order)?.expect(201)["state"] == "waiting");
     let placed = shop.send("POST /v1/orders", &order)?.expect(200);
     order["plan"] = json!("s");
     shop.send("POST /v1/orders", &order)?.expect(409);
+
     shop.send("POST /v1/orders/melde-db/approve", &json!({}))?.expect(403);
     ensure!(desk.get("/v1/orders?role=provider")?.expect(200)["items"][0]["name"] == "melde-db");
     desk.send("POST /v1/orders/melde-db/approve?resourceVersion=1", &json!({}))?.expect(412);
     desk.send(&format!("POST /v1/orders/melde-db/approve?resourceVersion={}", placed["resourceVersion"]), &json!({}))?
         .expect(200);
+
     ensure!(shop.until("/v1/orders/melde-db", "/state", "active")?["access"]["user"] == "app");
     shop.send("PATCH /v1/orders/melde-db", &json!({"plan": "s"}))?.expect(200);
     ensure!(shop.until("/v1/orders/melde-db", "/plan", "s")?["request"]["reference"] == "B-1");
     desk.send("POST /v1/orders/melde-db/usage", &json!({"unit": "restore", "quantity": "1"}))?.expect(200);
     ensure!(shop.with("Accept: text/csv").get("/v1/statements")?.body.contains(",40.00,kiel,"));
+
     from_internet.get("/v1/orders/melde-db")?.expect(404);
     for list in ["catalogue", "orders", "statements"] {
         ensure!(from_internet.get(&format!("/v1/{list}"))?.expect(200)["items"] == json!([]), "{list}");
@@ -230,19 +234,23 @@ fn broker(shop: &Caller) -> Result<()> {
     ensure!(service["plans"].as_array().is_some_and(|plans| plans.len() == 1), "a plan that needs approval is listed");
     let (service, plan) =
         (service["id"].as_str().context("no id")?, service["plans"][0]["id"].as_str().context("no id")?);
+
     let mut body = json!({"service_id": service, "plan_id": plan, "organization_guid": "o", "space_guid": "s"});
     let (path, later) = ("/v2/service_instances/1", "?accepts_incomplete=true");
     ensure!(platform.send(&format!("PUT {path}"), &body)?.expect(422)["error"] == "AsyncRequired");
     platform.send(&format!("PUT {path}{later}"), &body)?.expect(202);
     platform.until(&format!("{path}/last_operation"), "/state", "succeeded")?;
     platform.send(&format!("PUT {path}{later}"), &body)?.expect(200);
+
     let binding = format!("{path}/service_bindings/a");
     ensure!(platform.send(&format!("PUT {binding}"), &body)?.expect(201) == platform.get(&binding)?.expect(200));
+
     body["parameters"] = json!({"connections": 20});
     platform.send(&format!("PUT {path}{later}"), &body)?.expect(409);
     platform.send(&format!("PATCH {path}{later}"), &body)?.expect(202);
     platform.until(&format!("{path}/last_operation"), "/state", "succeeded")?;
     ensure!(platform.get(path)?.expect(200)["parameters"] == body["parameters"]);
+
     let delete = format!("DELETE {path}{later}&service_id={service}&plan_id={plan}");
     platform.send(&delete, &json!({}))?.expect(202);
     platform.until(&format!("{path}/last_operation?operation=deprovision"), "/state", "succeeded")?;

@@ -182,14 +182,17 @@ async fn found_alone(federation: &Federation, site: usize) {
     let missing = plan["missing"].as_array().unwrap();
     let absent: Vec<String> =
         missing.iter().map(|one| format!("{}=fork-risk-accepted", one["site"].as_str().unwrap())).collect();
+
     let (said, file) = federation.draw_recovery_by(&context, &absent, &[]).unwrap();
     assert_eq!(said.code, 8, "{said:?}");
     assert!(said.err.contains("exclusive workloads can run twice"), "{said:?}");
     let votes = missing.iter().filter(|one| one["votes"] == true).count();
     assert_eq!(said.err.contains("are a majority"), votes == 2, "{said:?}");
+
     federation.sign_directive(2, &file).unwrap();
     let said = federation.hand_in(site, &file, "60s").unwrap();
     assert!([0, 4].contains(&said.code), "{said:?}");
+
     let founded = || async {
         let status = federation.status(site)?;
         ensure!(status["federation"]["generation"] == 1 && !status["leader"].is_null(), "{status}");
@@ -208,6 +211,7 @@ async fn competing_recoveries_halt_each_other() {
     for site in 0..3 {
         federation.sites[site].kill().unwrap();
     }
+
     // The coordinators first consider one site the only one left, and then another.
     for site in [0, 2] {
         federation.sites[site].launch(&cli).unwrap();
@@ -216,6 +220,7 @@ async fn competing_recoveries_halt_each_other() {
         write(&federation, site, "auditor");
         federation.sites[site].terminate().unwrap();
     }
+
     for site in [0, 2] {
         federation.sites[site].launch(&cli).unwrap();
     }
@@ -237,9 +242,11 @@ async fn one_of_two_sites_recovers_alone() {
     let voters = federation.status(0).unwrap()["voters"].as_array().unwrap().clone();
     let left = usize::from(!voters.contains(&json!(federation.node_of(0, 0).unwrap())));
     assert_eq!(voters, [json!(federation.node_of(left, 0).unwrap())], "VOID: both sites vote");
+
     for site in 0..2 {
         federation.sites[site].kill().unwrap();
     }
+
     // It is the only voter, but might have missed an exclusion, or the end of its generation.
     federation.sites[left].launch(&cli).unwrap();
     let waits = || async {
@@ -252,6 +259,7 @@ async fn one_of_two_sites_recovers_alone() {
     until_async("a site that waits for the other", TIMEOUT, waits).await.unwrap();
     let status = federation.status(left).unwrap();
     assert!(status["leader"].is_null(), "the site leads alone: {status}");
+
     found_alone(&federation, left).await;
     write(&federation, left, "auditor");
 }

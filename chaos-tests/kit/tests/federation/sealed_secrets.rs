@@ -37,14 +37,17 @@ async fn agent(federation: &mut Federation, site: usize) -> Result<Simulated> {
     let folder = federation.sites[site].clusters[cluster].agent_dir();
     let enrolment = Enrolment::read(&folder)?;
     let signer = Enrolment::open_key(&folder, &Passphrase::new(PASSPHRASE)?)?;
+
     let simulated = Simulated::new(Shape::default());
     simulated.advance(SystemClock.wall());
     tokio::spawn(simulated.clone().follow_clock());
+
     let clock = Arc::new(SystemClock);
     let opened =
         || Connection::open(enrolment.clone(), signer.clone(), clock.clone(), Dialer::default(), AnchorStore::none());
     let look = || async { opened().await.context("no certificate yet") };
     let (connection, _) = until_async("the agent's certificate", BOUND, look).await?;
+
     let (driver, sessions) = (Arc::new(simulated.clone()), SessionStore::in_folder(&folder));
     let parts = Parts { driver, uplink: connection.link.clone(), signer, clock, sessions };
     let agent = Agent::new(AgentConfig::new(enrolment.cluster.clone()), parts);
@@ -95,8 +98,10 @@ impl Scene {
         let cluster = federation.add_cluster(OTHER, SIMULATED).unwrap();
         let cli = federation.cli.clone();
         federation.sites[OTHER].clusters[cluster].launch(&cli).unwrap();
+
         let scene = Self { federation, clusters, hidden: Canary::new().value };
         scene.cli(&["role", "bind", "admin", "softwarebetreiber", "--org", "o1"]);
+
         let measured = || async {
             let all = scene.federation.cli.json(&["--context", "s1", "list", "clusters"])?;
             let items = all["items"].as_array().cloned().unwrap_or_default();
@@ -109,6 +114,7 @@ impl Scene {
         for site in 0..=OTHER {
             scene.federation.returned(site).await.unwrap();
         }
+
         let mut spec = serde_json::to_value(Workload::new("kfz", Mode::Parallel { copies: 1 }).unwrap().spec).unwrap();
         spec["secrets"] = json!(["db"]);
         spec["sealedManifests"] = json!(["net"]);
@@ -118,6 +124,7 @@ impl Scene {
             "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": "kfz" }, "spec": spec,
         });
         scene.federation.apply(0, "kfz", &document).unwrap();
+
         let path = scene.federation.cli.path("net.yaml");
         let manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: plan}\ndata: {plan: ";
         std::fs::write(&path, format!("{manifest}{}}}\n", scene.hidden)).unwrap();

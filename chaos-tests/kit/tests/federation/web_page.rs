@@ -158,6 +158,7 @@ async fn keyboard_and_telephone(browser: &Browser) -> Result<()> {
     );
     browser.press("\u{e007}").await?;
     ensure!(browser.run("return location.hash").await? == "#main", "Enter does not follow the skip link");
+
     browser.appear(320, true).await?;
     let root = "const root = document.documentElement; return root.scrollWidth <= root.clientWidth";
     for path in ["/", "/workloads", &format!("/workloads/{NAME}"), "/sites", "/exclusion", "/resources/keys"] {
@@ -165,6 +166,7 @@ async fn keyboard_and_telephone(browser: &Browser) -> Result<()> {
         ensure!(browser.run(root).await? == true, "{path} is wider than 320 pixels");
     }
     browser.appear(1280, false).await?;
+
     browser.click("[name=language][value=de]").await?;
     browser.until("h1", "Schlüssel").await?;
     browser.click("[name=language][value=en]").await?;
@@ -179,15 +181,18 @@ async fn strangers(ui: &Ui) -> Result<()> {
         ensure!(answer.starts_with(&format!("HTTP/1.1 {wanted}")), "{request} {head}: {answer}");
         anyhow::Ok(answer)
     };
+
     let page = answers("GET /", &host, "403").await?;
     ensure!(!page.contains("dvc"), "a client without a ticket sees the federation's name");
     answers("GET /changes", &host, "403").await?;
     answers("GET /open/0000", &host, "403").await?;
     answers("GET /", "Host: evil.example\r\n", "421").await?;
     answers("GET /", &format!("Host: 127.0.0.1:{}\r\n", ui.port), "421").await?;
+
     // Control: public files are available to everyone who knows the host name, with the policy that blocks foreign scripts.
     let style = answers("GET /style.css", &host, "200").await?;
     ensure!(style.contains("default-src 'none'") && style.contains("frame-ancestors 'none'"), "{style}");
+
     // Even with the cookie, forms must come from this page.
     let known = ui.let_in().await?;
     answers("GET /", &known, "200").await?;

@@ -59,6 +59,7 @@ fn postgresql(reference: &str, programs: &Path) -> Result<Image> {
         ImageFile::text("/entrypoint", POSTGRESQL, 0o755),
         ImageFile::text("/usr/bin/pg_isready", PG_ISREADY, 0o755),
     ];
+
     for name in ["bin/initdb", "bin/postgres", "bin/pg_isready", "bin/psql", "lib/libpqwalreceiver.so"] {
         let path = format!("/{POSTGRESQL_PROGRAMS}/{name}");
         files.extend(ImageFile::unpacked_program(programs, &home.join(name), &path)?);
@@ -69,6 +70,7 @@ fn postgresql(reference: &str, programs: &Path) -> Result<Image> {
     for name in ["usr/share/postgresql/15", "usr/share/zoneinfo/Etc"] {
         files.extend(ImageFile::folder(&programs.join(name), &format!("/{name}"))?);
     }
+
     files.push(ImageFile::link("Etc/UTC", "/usr/share/zoneinfo/UTC"));
     files.push(ImageFile::link(&format!("/{POSTGRESQL_PROGRAMS}/bin/postgres"), "/usr/bin/postgres"));
     files.push(ImageFile::link(&format!("/{POSTGRESQL_PROGRAMS}/bin/psql"), "/usr/bin/psql"));

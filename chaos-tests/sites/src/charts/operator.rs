@@ -33,6 +33,7 @@ async fn look(site: &Site) -> Result<()> {
         if !metadata["deletionTimestamp"].is_null() {
             continue;
         }
+
         let owner = json!({
             "apiVersion": database["apiVersion"], "kind": database["kind"], "name": name, "uid": metadata["uid"],
             "controller": true, "blockOwnerDeletion": true,

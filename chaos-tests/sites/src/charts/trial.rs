@@ -115,6 +115,7 @@ impl Trial {
     /// Prepares the clusters for the applications, with volumes, images and an operator.
     pub async fn prepare(federation: Federation, applications: Vec<Application>) -> Result<Self> {
         introduce(&federation)?;
+
         let programs = where_is("programs")?;
         let mut names = BTreeSet::new();
         for application in &applications {
@@ -122,6 +123,7 @@ impl Trial {
         }
         let foreign = names.iter().filter(|name| !name.starts_with("verbund.de/"));
         let images = foreign.map(|name| stand_in(name, Path::new(&programs))).collect::<Result<Vec<_>>>()?;
+
         let mut trial =
             Self { federation, applications, failures: Vec::new(), operators: Vec::new(), begin: Instant::now() };
         for member in trial.clusters() {
@@ -133,6 +135,7 @@ impl Trial {
             let operator = operator::serve(site).await?;
             trial.operators.push(operator);
         }
+
         for member in trial.clusters() {
             trial.offers_volumes(member).await?;
         }
@@ -160,13 +163,16 @@ impl Trial {
             let begun = Running::begin(application, &self.federation).await;
             running.extend(self.note(name, "applied, repaired and updated", begun));
         }
+
         let silence = quiet::is_quiet(&self.federation, quiet).await;
         self.note("the agents", "quiet", silence);
+
         for member in self.clusters() {
             let (here, there): (Vec<_>, Vec<_>) = running.into_iter().partition(|one: &Running| one.home == member);
             running = there;
             running.extend(self.lose(member, here).await?);
         }
+
         // A last check of the volumes at all sites.
         for one in &running {
             let there = one.check(&self.federation).await;
@@ -181,6 +187,7 @@ impl Trial {
         if here.is_empty() {
             return Ok(here);
         }
+
         let (name, other) = (self.federation.name(victim).to_owned(), self.federation.fallback_of(victim)?);
         self.federation.testbed.cut_off(&name)?;
         let mut moved = Vec::new();
@@ -188,6 +195,7 @@ impl Trial {
             let answered = one.fail_over(&self.federation, other).await;
             moved.extend(self.note(one.application.name, "running elsewhere", answered).map(|()| one));
         }
+
         self.federation.testbed.reconnect(&name)?;
         self.federation.kit.returned(victim).await?;
         let mut back = Vec::new();

@@ -157,9 +157,11 @@ impl Case {
         if self == Self::NoOperator {
             return refusals::no_operator(trial).await;
         }
+
         trial.deploy().await?;
         trial.federation.kit.forget_losses()?;
         let roles = trial.change(self.document(trial)).await.context("before the case")?;
+
         let mut outcome = match self {
             Self::LinkCut => faults::lose_active(trial, roles, Loss::LinkCut).await,
             Self::PowerOff => faults::lose_active(trial, roles, Loss::PowerOff).await,
@@ -195,6 +197,7 @@ impl Case {
             Self::WithoutRule2 => faults::without_rule_2(trial, roles).await,
             Self::WithoutRule4 => faults::without_rule_4(trial, roles).await,
         }?;
+
         let roles = trial.settled().await.context("after the case")?;
         outcome.found = trial.check(roles).await?;
         Ok(outcome)

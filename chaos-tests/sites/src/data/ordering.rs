@@ -29,6 +29,7 @@ fn template(site: &str, image: &str) -> Value {
             "bootstrap": { "initdb": { "database": "app", "owner": "app", "secret": { "name": "zugang" } } },
         },
     });
+
     let service = json!({
         "apiVersion": "v1", "kind": "Service", "metadata": { "name": "outside" },
         "spec": {
@@ -36,6 +37,7 @@ fn template(site: &str, image: &str) -> Value {
             "ports": [{ "port": 5432, "nodePort": 30_100 }],
         },
     });
+
     json!({
         "apiVersion": "verbund.de/v1", "kind": "Workload", "metadata": { "name": "postgresql-muster" },
         "spec": {
@@ -95,8 +97,10 @@ impl Trial {
             market.provider(),
             &format!("apply --org {} -f {}", market.organisation(), market.file("entry.yaml", &entry)?),
         )?;
+
         let (site, host) = (self.federation.name(0), self.federation.cluster(0)?.address().to_string());
         let serve = market.serve(&template(site, &postgres_image()?).to_string(), &delivery(&host).to_string())?;
+
         market.run(CUSTOMER, "create order-key")?;
         market.order(ORDER)?;
         let access = until("the order becoming active", async || {
@@ -106,9 +110,11 @@ impl Trial {
         });
         let mut access = access.await?;
         print!("{}", market.run(CUSTOMER, "get orders")?);
+
         let answer = query(&access, "SELECT current_user || ', ' || current_setting('max_connections')")?;
         ensure!(answer == "app, 80", "the database is not the ordered one: {answer}");
         println!("psql has logged in at {host} with the order's access data. User and max_connections: {answer}");
+
         access["password"] = json!("guessed");
         ensure!(query(&access, "SELECT 1").is_err(), "the database accepts any password");
         Ok(serve)

@@ -64,6 +64,7 @@ pub fn table(results: &Results, is_quick: bool) -> String {
             lost,
         ]
     };
+
     let title = "Longest time without an answer for a user with PostgreSQL, seconds";
     let head = ["", "runs", "p50", "max", "goal", "", "standby current after", "rows lost on purpose"];
     render(title, &head, &results.iter().map(line).collect::<Vec<_>>())

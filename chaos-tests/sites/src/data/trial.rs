@@ -76,6 +76,7 @@ impl Trial {
     pub async fn prepare(federation: Federation) -> Result<Self> {
         operator::add_context(&federation)?;
         federation.kit.switch_all_on()?;
+
         let mut sites = Vec::new();
         for member in (0..federation.kit.sites.len()).filter(|member| federation.has_cluster(*member)) {
             sites.push((member, federation.cluster(member)?.clone()));
@@ -85,6 +86,7 @@ impl Trial {
             site.start_services().await
         }))
         .await?;
+
         let addresses = sites.iter().map(|(member, site)| (*member, SocketAddr::from((site.address(), PORT))));
         let client = Client::start(addresses.collect(), Resolver::start(&federation).await?);
         let trial = Self {
@@ -97,6 +99,7 @@ impl Trial {
             programs: None,
             operators: Operators::Newest,
         };
+
         trial.measured("testbed").await?;
         Ok(trial)
     }

@@ -83,6 +83,7 @@ fn policy(client: Ipv4Addr) -> Value {
 fn web() -> Value {
     let labels = json!({ "app": "web" });
     let secret = |name, key| json!({ "name": name, "valueFrom": { "secretKeyRef": { "name": "db-app", "key": key } } });
+
     json!({
         "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "web" },
         "spec": {

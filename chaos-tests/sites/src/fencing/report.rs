@@ -50,6 +50,7 @@ impl Report {
             "{:<34} {:>5} {:>8} {:>9} {:>22} {:>22}\n",
             "fault", "runs", "counted", "overlaps", "old ended p50/max s", "elsewhere p50/max s"
         );
+
         for fault in Fault::value_variants().iter().copied() {
             let runs: Vec<&Run> = self.of(fault).collect();
             if runs.is_empty() {
@@ -64,6 +65,7 @@ impl Report {
             let _ =
                 writeln!(text, "{name:<34} {:>5} {counted:>8} {overlaps:>9} {ended:>22} {elsewhere:>22}", runs.len());
         }
+
         let _ = writeln!(
             text,
             "lease + margin + 2 s = {:.1} s, which holds where neither voters nor leader change; late: {}",

@@ -47,6 +47,7 @@ pub async fn run(federation: &mut Federation, workload: &str, fault: Fault, rand
     let terms = federation.timings()?;
     let (from, to) = (federation.cluster_name(victim)?, federation.cluster_name(other)?);
     let old = federation.writing(workload).pop().context("the workload does not write")?;
+
     let begin = federation.sink.now();
     fault.strike(federation, victim, random)?;
     let insisting = fault.meanwhile(federation, (victim, other), workload, terms, random).await?;
@@ -59,8 +60,10 @@ pub async fn run(federation: &mut Federation, workload: &str, fault: Fault, rand
     if let Some(insisting) = insisting {
         insisting.abort();
     }
+
     fault.mend(federation, victim).await?;
     federation.settled(workload).await.with_context(|| format!("after {fault} was mended"))?;
+
     let (now, all) = (federation.sink.now(), federation.sink.of(workload));
     let since: Vec<Writing> = all.into_iter().filter(|writing| writing.until(now) >= begin).collect();
     let old = since.iter().find(|writing| writing.pod == old.pod && writing.first == old.first);
@@ -100,6 +103,7 @@ async fn moved_or_stayed(
         if let Some(first) = first.map(|writing| writing.first).min() {
             return Ok(Some(first));
         }
+
         let placed = federation.placed(workload)?;
         ensure!(
             placed.is_settled() && placed.serving() != Some(to),
@@ -108,6 +112,7 @@ async fn moved_or_stayed(
         ensure!(!federation.writing(workload).is_empty(), "no container writes");
         Ok(None)
     };
+
     Ok(until_async("the workload elsewhere, or at rest", WAIT_TIMEOUT, look).await?.0)
 }
 

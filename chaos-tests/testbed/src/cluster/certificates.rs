@@ -109,6 +109,7 @@ fn kubeconfig(layout: &Layout, authority: &str, user: &Pair) -> String {
     let (name, server) = (layout.name(), layout.api());
     let [authority, certificate, key] =
         [authority, &user.certificate, &user.key].map(|pem| BASE64.encode(pem.as_bytes()));
+
     format!(
         "apiVersion: v1
 kind: Config

@@ -84,6 +84,7 @@ pub(crate) fn command(component: Component, layout: &Layout, binaries: &Binaries
         ),
         Component::Kubelet => ("/bin/sh".into(), kubelet(layout, binaries)),
     };
+
     let mut command = Command::new(program);
     command.args(arguments);
     // The network plugins and runc may be in directories that only an administrator's path contains.
@@ -215,6 +216,7 @@ fn containerd_configuration(layout: &Layout) -> String {
     let registries = registries.display();
     let socket = layout.containerd_socket();
     let socket = socket.display();
+
     // restrict_oom_score_adj: on some machines, not even root may lower the score. netns_mounts_under_state_dir: puts the
     // namespaces of pods into a directory that the teardown knows.
     format!(
@@ -275,6 +277,7 @@ fn kubelet_configuration(layout: &Layout) -> String {
         Kubernetes::Newest => "failCgroupV1: false\n",
         Kubernetes::Oldest => "",
     };
+
     // enforceNodeAllocatable, oomScoreAdj: on some machines, not even root may lower the score. Thresholds: the machine shares
     // this disk, and removed images could not be pulled again.
     format!(

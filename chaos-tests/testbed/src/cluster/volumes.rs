@@ -36,6 +36,7 @@ pub(crate) fn offer(layout: &Layout, count: usize, gibibytes: u32) -> Result<Str
         "metadata": { "name": CLASS, "annotations": { "storageclass.kubernetes.io/is-default-class": "true" } },
         "provisioner": "kubernetes.io/no-provisioner", "volumeBindingMode": "WaitForFirstConsumer",
     });
+
     let mut items = vec![class];
     for number in 1..=count {
         let directory = layout.path("volumes").join(number.to_string());
@@ -51,6 +52,7 @@ pub(crate) fn offer(layout: &Layout, count: usize, gibibytes: u32) -> Result<Str
             },
         }));
     }
+
     let list: Value = json!({ "apiVersion": "v1", "kind": "List", "items": items });
     Ok(list.to_string())
 }

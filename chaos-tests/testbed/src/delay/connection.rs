@@ -62,6 +62,7 @@ async fn carry(mut from: ReadHalf<'_>, mut to: WriteHalf<'_>, delay: impl Fn() -
             }
         }
     };
+
     let writing = async move {
         while let Some((read, piece)) = pieces.recv().await {
             sleep_until(read + delay()).await;
@@ -72,6 +73,7 @@ async fn carry(mut from: ReadHalf<'_>, mut to: WriteHalf<'_>, delay: impl Fn() -
         }
         Ok(())
     };
+
     tokio::try_join!(reading, writing).map(drop)
 }
 

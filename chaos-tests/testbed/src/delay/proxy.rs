@@ -50,6 +50,7 @@ impl Proxy {
         let (stop, stopped) = oneshot::channel();
         let (told, port) = mpsc::channel();
         let (inside, shared) = (space.clone(), delays.clone());
+
         let thread = std::thread::Builder::new().name(format!("delay {}", space.name())).spawn(move || {
             // Sockets belong to the namespace of the thread that opens them, so one thread does everything.
             let listening = inside.enter_thread().and_then(|()| {
@@ -68,6 +69,7 @@ impl Proxy {
                 }
             }
         })?;
+
         let port = port.recv().map_err(|_| anyhow!("the proxy of {} ended", space.name()))?;
         let port = port.with_context(|| format!("starting the proxy of {}", space.name()))?;
         Ok(Self { space, slot, port, delays, stop: Some(stop), thread: Some(thread) })

@@ -78,6 +78,7 @@ pub(super) fn write(image: &Image, file: &Path) -> Result<()> {
 fn layer(image: &Image) -> Result<Vec<u8>> {
     let mut archive = Builder::new(Vec::new());
     let mut made: BTreeSet<PathBuf> = BTreeSet::new();
+
     for (path, entry) in &image.entries {
         let mut above: Vec<_> = path.ancestors().skip(1).filter(|above| !above.as_os_str().is_empty()).collect();
         above.reverse();
@@ -86,6 +87,7 @@ fn layer(image: &Image) -> Result<Vec<u8>> {
                 special(&mut archive, directory, EntryType::Directory, None, 0o755)?;
             }
         }
+
         match entry {
             Entry::Copy { source, mode } => {
                 let bytes = fs::read(source).with_context(|| format!("reading {}", source.display()))?;
@@ -99,6 +101,7 @@ fn layer(image: &Image) -> Result<Vec<u8>> {
             }
         }
     }
+
     Ok(archive.into_inner()?)
 }
 
@@ -155,9 +158,11 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let (first, second) = (directory.path().join("1.tar"), directory.path().join("2.tar"));
         let image = Image::with_files("verbund.de/x:1", [ImageFile::text("/a/b", "text", 0o644)]).unwrap();
+
         write(&image, &first).unwrap();
         write(&image, &second).unwrap();
         assert_eq!(fs::read(&first).unwrap(), fs::read(&second).unwrap());
+
         let mut blobs = 0;
         for entry in tar::Archive::new(File::open(&first).unwrap()).entries().unwrap() {
             let mut entry = entry.unwrap();

@@ -68,10 +68,12 @@ async fn spawned_process_ends_with_its_space() -> Result<()> {
     let testbed = Testbed::new(directory.path()).await?;
     let (a, b) = (testbed.space("a").await?, testbed.space("b").await?);
     ensure!(testbed.space("a").await.is_err(), "a name was assigned twice");
+
     let mut command = Command::new("sh");
     command.args(["-c", "echo $GREETING; busybox ip addr show eth0; sleep 600 & wait"]).env("GREETING", "good day");
     let process = a.spawn("sleeper", &command)?;
     let address = format!("inet {}/24", a.address());
+
     until("the output of the process", || async {
         let log = std::fs::read_to_string(process.log())?;
         ensure!(log.contains("good day") && log.contains(&address), "{log}");
@@ -80,6 +82,7 @@ async fn spawned_process_ends_with_its_space() -> Result<()> {
     .await?;
     ensure!(a.processes()?.contains(&process.id()) && a.processes()?.len() == 2, "{:?}", a.processes()?);
     ensure!(b.processes()?.is_empty(), "the process runs in the wrong space");
+
     process.signal(Signal::STOP)?;
     let id = process.id();
     let remains = testbed.remains()?;

@@ -110,6 +110,7 @@ pub async fn run_a_custom_image(site: &Site) -> Result<()> {
     files.push(ImageFile::text("/data/abc", "abc", 0o444));
     let image = Image::with_files("verbund.de/testbed/own:1", files)?.runs(["/program", "/data/abc"]);
     site.load(&image).await?;
+
     let pod = "apiVersion: v1
 kind: Pod
 metadata: {name: own, namespace: default}
@@ -118,6 +119,7 @@ spec:
   containers: [{name: main, image: 'verbund.de/testbed/own:1', imagePullPolicy: Never}]
 ";
     site.apply(pod).await?;
+
     let (log, took) = until("the log of the custom image", || async {
         let log = site.kubectl(&["logs", "own"]).await?;
         ensure!(!log.is_empty(), "the log is empty");
@@ -127,5 +129,6 @@ spec:
     println!("a pod of a custom image has run after {:.1} s", took.as_secs_f64());
     // FIPS 180-4, the example "abc".
     ensure!(log.starts_with("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"), "{log}");
+
     site.kubectl(&["delete", "pod", "own", "--wait=false"]).await.map(drop)
 }

@@ -79,10 +79,12 @@ pub fn arrived(from: &UdpSocket, to: &UdpSocket, count: u32, wait: Duration) -> 
             *arrived += 1;
         }
     };
+
     for _ in 0..count {
         from.send_to(b"x", target)?;
         take(&mut arrived);
     }
+
     let start = Instant::now();
     while arrived < count && start.elapsed() < wait {
         std::thread::sleep(Duration::from_millis(10));
