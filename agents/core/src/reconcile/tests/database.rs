@@ -1,5 +1,10 @@
 //! A database follows the log: what its `Cluster` contains, when it stops, and when it is deleted.
 
+mod backups;
+mod planned_move;
+mod stuck;
+mod upgrades;
+
 use data_encoding::BASE64;
 use serde_json::Value;
 use verbund_model::ClusterName;
@@ -200,6 +205,12 @@ fn reports(actions: &[Action]) -> Vec<&DatabaseReport> {
         .collect()
 }
 
+fn with_image(mut site: Site, image: &str) -> Site {
+    site.write(json!({ "imageName": image }));
+    site.live().unwrap()["status"]["currentPrimary"] = "db-0".into();
+    site
+}
+
 #[test]
 fn application_starts_once_the_log_knows_the_database() {
     let mut site = Site::new(DesiredRole::Active);
@@ -335,55 +346,6 @@ fn promoted_database_is_kept_if_the_log_names_another_primary() {
 
         let actions = site.follow(DesiredRole::Standby, 0, Replication { state, ..log("beta", "alpha") });
         assert!(site.live().is_some() && site.pods().is_empty() && reports(&actions).is_empty());
-    }
-}
-
-/// Returns a detached standby whose log says that it cannot catch up.
-fn stuck_standby() -> Site {
-    let mut site = Site::standby();
-    site.seen = Seen { sample: Some(Sample { receiving: false, ..REPLICA }), hopeless: true, ..Seen::default() };
-    site.follow(DesiredRole::Standby, 0, Replication { state: ReplicaState::Detached, ..log("beta", "alpha") });
-    site
-}
-
-#[test]
-fn stuck_replica_is_discarded_once_the_primary_has_every_row() {
-    let mut site = stuck_standby();
-    let actions = site.compare(Stuck { end: END, contained: Some(true), proofs: 1 });
-
-    assert_eq!(reports(&actions)[0], &DatabaseReport::Discarded { lineage: 10 });
-    assert!(site.live().is_some());
-}
-
-#[test]
-fn stuck_replica_without_a_sample_is_kept_and_names_the_way_out() {
-    let mut site = stuck_standby();
-    site.seen.sample = None;
-    let actions = site.compare(Stuck { end: END, contained: Some(true), proofs: 1 });
-
-    assert!(reports(&actions).is_empty() && site.live().is_some());
-    assert!(format!("{actions:?}").contains("gives no metrics; save what you need"), "{actions:?}");
-}
-
-#[test]
-fn stuck_replica_is_kept_without_a_proof() {
-    let proof = Stuck { end: END, contained: Some(true), proofs: 1 };
-    let others = [
-        Stuck { contained: None, ..proof },
-        Stuck { contained: Some(false), ..proof },
-        Stuck { end: WalEnd { position: 99, ..END }, ..proof },
-        Stuck { proofs: Stuck::MAX_COPIES + 1, ..proof },
-    ];
-    for stuck in others {
-        let mut site = stuck_standby();
-        assert!(reports(&site.run()).is_empty(), "log format 6 has no proofs");
-
-        // The log does not count a copy that never received rows.
-        site.copy.database.as_mut().unwrap().replication.as_mut().unwrap().copies.remove(&cluster("alpha"));
-        let actions = site.compare(stuck);
-
-        assert!(reports(&actions).is_empty() && site.live().is_some(), "{stuck:?}");
-        assert!(!matches!(phase(&actions), Some(CopyPhase::Ready)) && site.pods() == ["db-0"], "{stuck:?}");
     }
 }
 
@@ -535,97 +497,6 @@ fn receiving_instance_is_replaced_only_once_the_standby_is_detached() {
     assert!(site.spec()["failoverDelay"].is_null());
 }
 
-fn with_image(mut site: Site, image: &str) -> Site {
-    site.write(json!({ "imageName": image }));
-    site.live().unwrap()["status"]["currentPrimary"] = "db-0".into();
-    site
-}
-
-#[test]
-fn major_upgrade_waits_until_the_standby_is_detached() {
-    let mut site =
-        with_image(with_image(Site::primary(), "host:5000/postgres:16.4"), "host:5000/postgres:17.1@sha256:1");
-    assert_eq!(site.spec()["imageName"], "host:5000/postgres:16.4");
-
-    site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
-    assert_eq!(site.spec()["imageName"], "host:5000/postgres:17.1@sha256:1");
-}
-
-#[test]
-fn standby_gets_minor_upgrades_only() {
-    let mut site =
-        with_image(with_image(with_image(Site::standby(), "postgres:16.4"), "postgres:16.5"), "postgres:17.1");
-    site.follow(DesiredRole::Standby, 0, Replication { state: ReplicaState::Detached, ..log("beta", "alpha") });
-
-    assert_eq!(site.spec()["imageName"], "postgres:16.5");
-}
-
-#[test]
-fn image_stays_until_the_manifest_names_another() {
-    let mut site = with_image(Site::primary(), "postgres:16.4");
-    site.live().unwrap()["spec"]["imageName"] = "mirror/postgres:16.4".into();
-
-    site.follow(DesiredRole::Active, 1, Replication { state: ReplicaState::Detached, ..log("alpha", "beta") });
-    assert_eq!(site.spec()["imageName"], "mirror/postgres:16.4");
-    assert_eq!(with_image(site, "postgres:16.5").spec()["imageName"], "postgres:16.5");
-}
-
-/// The owner adds an archive and a schedule of this method.
-fn with_backups(mut site: Site, method: &str) -> Site {
-    let object = |api: &str, kind: &str, name: &str, spec: Value| json!({ "apiVersion": api, "kind": kind, "metadata": { "name": name }, "spec": spec });
-    let plugin = json!({ "name": "barman-cloud.cloudnative-pg.io", "parameters": { "barmanObjectName": "store" } });
-    let database = json!({ "plugins": [plugin], "backup": { "barmanObjectStore": { "serverName": "akten" } } });
-    let schedule = json!({ "cluster": { "name": "db" }, "method": method });
-    let all = [
-        object("postgresql.cnpg.io/v1", "Cluster", "db", database),
-        object("postgresql.cnpg.io/v1", "ScheduledBackup", "daily", schedule),
-        object("barmancloud.cnpg.io/v1", "ObjectStore", "store", json!({})),
-    ];
-
-    site.copy.manifests = all.iter().map(|one| verbund_model::Document::from_value(one).unwrap()).collect();
-    site.created = Some("2026-01-02T03:04:05Z");
-    site.run();
-    assert!(names_of(&site, "ScheduledBackup").is_empty(), "the pod has no plugin yet");
-
-    site.seen.has_sidecar = true;
-    site.run();
-    site
-}
-
-fn names_of<'a>(site: &'a Site, kind: &str) -> Vec<&'a str> {
-    site.toy.objects.keys().filter(|key| key.kind.kind == kind).map(|key| key.name.as_str()).collect()
-}
-
-#[test]
-fn first_database_keeps_the_names_of_its_backups() {
-    let mut site = with_backups(Site::primary(), "plugin");
-
-    assert_eq!(site.spec()["plugins"][0]["parameters"]["serverName"], Value::Null);
-    assert_eq!(names_of(&site, "ScheduledBackup"), ["daily"]);
-}
-
-#[test]
-fn each_copy_has_its_own_archive_and_schedule() {
-    let mut site = with_backups(Site::standby(), "plugin");
-    assert_eq!(site.spec()["plugins"][0]["parameters"]["serverName"], "db-alpha-20260102030405");
-    assert_eq!(site.spec()["backup"]["barmanObjectStore"]["serverName"], "akten-alpha-20260102030405");
-    assert_eq!(names_of(&site, "ObjectStore"), ["store"]);
-
-    site.created = Some("2026-02-02T03:04:05Z");
-    site.run();
-    assert_eq!(names_of(&site, "ScheduledBackup"), ["daily-20260202030405"]);
-    assert!(site.toy.objects.values().any(|object| object["spec"]["immediate"] == true));
-}
-
-#[test]
-fn schedule_stays_while_the_pod_is_away() {
-    let mut site = with_backups(Site::standby(), "plugin");
-    site.seen = Seen::default();
-    site.run();
-
-    assert_eq!(names_of(&site, "ScheduledBackup"), ["daily-20260102030405"]);
-}
-
 #[test]
 fn pod_without_postgres_is_replaced() {
     let mut site = with_image(Site::standby(), "postgres:16.4");
@@ -635,11 +506,6 @@ fn pod_without_postgres_is_replaced() {
 
     site.seen.needs_restart = true;
     assert!(restarts(site.run()));
-}
-
-#[test]
-fn standby_takes_no_snapshots() {
-    assert!(names_of(&with_backups(Site::standby(), "volumeSnapshot"), "ScheduledBackup").is_empty());
 }
 
 #[test]
@@ -669,77 +535,6 @@ fn messages_are_english_even_if_the_owner_chooses_german() {
     site.write(json!({ "postgresql": { "parameters": { "lc_messages": "de_DE.UTF-8" } } }));
 
     assert_eq!(site.spec()["postgresql"]["parameters"]["lc_messages"], "C");
-}
-
-#[test]
-fn receipt_of_a_planned_move_waits_until_the_log_has_the_token() {
-    let mut site = Site::primary();
-    let synchronous = site.spec()["postgresql"]["synchronous"].clone();
-
-    let actions = site.follow(DesiredRole::Stopping, 1, log("alpha", "beta"));
-    let position = |name| acts(&actions).iter().position(|act| *act == name);
-    assert!(position("pods") < position("apply") && position("receipt").is_none(), "{:?}", acts(&actions));
-    let spec = site.spec();
-    assert_eq!(
-        (&spec["replica"]["primary"], &spec["postgresql"]["synchronous"]),
-        (&json!("verbund-site-beta"), &synchronous)
-    );
-
-    site.live().unwrap()["status"]["demotionToken"] = "token".into();
-    let actions = site.run();
-    assert!(
-        matches!(reports(&actions)[0], DatabaseReport::Demoted { epoch: 1, .. })
-            && !acts(&actions).contains(&"receipt")
-    );
-
-    let handed_over = Replication { token: Some("token".into()), ..log("alpha", "beta") };
-    assert!(acts(&site.follow(DesiredRole::Stopping, 1, handed_over)).contains(&"receipt"));
-    let actions = site.follow(DesiredRole::Standby, 0, log("beta", "alpha"));
-    assert!(!acts(&actions).contains(&"pods") && site.pods() == ["db-0"]);
-}
-
-#[test]
-fn late_demotion_is_given_up_only_if_the_standby_has_every_row() {
-    let after = |seconds: u64, state, skips_standby: bool| {
-        let (mut site, mut observer) = (Site::primary(), Observer::default());
-        let check = json!({
-            "workload": "wohngeld", "lineage": 10, "standby": "beta", "upgrading": false,
-            "skipsStandby": skips_standby, "hasOwnWalSize": false,
-        });
-        let measuring = Measuring { check: serde_json::from_value(check).unwrap(), standby_has_lease: true };
-        site.copy.database.as_mut().unwrap().measuring = Some(measuring);
-        site.follow(DesiredRole::Stopping, 1, Replication { state, ..log("alpha", "beta") });
-
-        observer.is_demotion_late(&site.copy, 0);
-        site.seen.is_demotion_late = observer.is_demotion_late(&site.copy, seconds * 1_000);
-        let actions = site.run();
-
-        let names_way_out = format!("{actions:?}").contains("verbund failover wohngeld --to beta");
-        (site.pods().len(), acts(&actions).contains(&"receipt"), names_way_out)
-    };
-
-    assert_eq!(after(59, ReplicaState::Current, false), (1, false, false));
-    assert_eq!(after(120, ReplicaState::Current, false), (0, true, false));
-    assert_eq!(after(120, ReplicaState::Current, true), (1, false, true));
-    assert_eq!(after(120, ReplicaState::Streaming, false), (1, false, true));
-}
-
-#[test]
-fn promotion_of_a_planned_move_waits_for_the_last_rows() {
-    let mut site = Site::standby();
-    let token = BASE64.encode(br#"{"latestCheckpointREDOLocation":"0/64"}"#);
-    let moved = Replication {
-        serving: false,
-        token: Some(token.clone()),
-        state: ReplicaState::Detached,
-        ..log("alpha", "beta")
-    };
-    site.follow(DesiredRole::Active, 2, moved);
-    assert_eq!(site.spec()["replica"]["primary"], "verbund-site-beta");
-    site.seen.sample = Some(Sample { position: 101, ..REPLICA });
-    site.run();
-    let replica = &site.spec()["replica"];
-    assert!(replica["primary"] == "verbund-site-alpha" && replica["promotionToken"] == *token);
 }
 
 #[test]
