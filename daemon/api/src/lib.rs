@@ -37,6 +37,7 @@ pub use layer::VERBUND_REQUEST;
 pub use page::{DEFAULT_LIMIT, MAX_LIMIT};
 pub use port::{Federation, ReadState, View};
 pub use problem::{PROBLEM_TYPE, Problem, ProblemDocument, ProblemKind};
+pub use routes::planning::Move;
 pub use routes::router;
 pub use service::{VERBUND_AGE_MS, VERBUND_CONSISTENCY, VERBUND_DIRECTORY, VERBUND_INDEX};
 pub use settings::Settings;

@@ -10,7 +10,7 @@ mod formats;
 mod genesis;
 mod health;
 mod openapi;
-mod planning;
+pub(crate) mod planning;
 mod resources;
 mod sessions;
 mod status;

@@ -42,7 +42,7 @@ pub use error::ApiError;
 use http::Http;
 use login::Login;
 pub use pending::Pending;
-pub use planning::Move;
+pub use verbund_api::Move;
 pub use read::{Read, escape};
 use routes::Routes;
 use tokio::sync::{Mutex, OnceCell};

@@ -2,6 +2,7 @@
 
 use ::http::Method;
 use serde::de::DeserializeOwned;
+use verbund_api::Move;
 use verbund_api::ProblemKind;
 use verbund_api::port::Formats;
 use verbund_machine::DryRun;
@@ -15,32 +16,6 @@ use super::read::{Read, escape};
 use super::{ApiError, Client};
 use crate::exit::Exit;
 use crate::failure::Failure;
-
-/// A move that a user can request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Move {
-    /// Away from a lost site.
-    Failover,
-    /// To another cluster, as planned.
-    Relocate,
-    /// Back to its previous cluster.
-    Failback,
-    /// To the standby, for practice.
-    Drill,
-}
-
-impl Move {
-    /// Returns the name in the API.
-    #[must_use]
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Failover => "failover",
-            Self::Relocate => "relocate",
-            Self::Failback => "failback",
-            Self::Drill => "drill",
-        }
-    }
-}
 
 impl Client {
     /// Returns the clusters on which a workload would be placed if this version of it were applied.

@@ -69,6 +69,19 @@ pub enum Move {
     Drill,
 }
 
+impl Move {
+    /// Returns the name in the API.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Failover => "failover",
+            Self::Relocate => "relocate",
+            Self::Failback => "failback",
+            Self::Drill => "drill",
+        }
+    }
+}
+
 impl From<Move> for Cause {
     fn from(cause: Move) -> Self {
         match cause {
