@@ -11,7 +11,7 @@ pub fn seeded(file: &str, name: &str) -> StdRng {
     // Cargo sets this to the package of the running test.
     let package = std::env::var("CARGO_PKG_NAME").unwrap_or_else(|_| "verbund-kit".to_owned());
     println!(
-        "seed {seed}; again: VERBUND_SEED={seed} cargo test -p {package} --test {file} -- --exact {name} --nocapture"
+        "seed {seed}; again: VERBUND_SEED={seed} cargo test -p {package} --test {file} -- --exact {name} --include-ignored --nocapture"
     );
     StdRng::seed_from_u64(seed)
 }

@@ -34,6 +34,7 @@ async fn up(directory: &TempDir, name: &str, guards: Guards) -> Result<Federatio
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn exclusive_workload_never_runs_twice() -> Result<()> {
     if !may_run("a federation on two real clusters")? {
         return Ok(());

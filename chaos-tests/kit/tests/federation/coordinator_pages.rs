@@ -16,6 +16,7 @@ spec: {subject: {site: s1}, kind: c5, issuer: Example Audit GmbH, document: DOCU
 ";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn two_coordinators_decide_in_their_browsers() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let federation = Federation::of(3, settings).await.unwrap();

@@ -28,6 +28,7 @@ async fn workloads(federation: &Federation, operator: &Operator, site: usize, ro
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn restart_moves_no_workload() {
     let (mut federation, operator) = federation().await;
     let leader = federation.leader(0).unwrap();
@@ -69,6 +70,7 @@ async fn restart_moves_no_workload() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn daemon_that_stays_away_counts_as_lost() {
     let (mut federation, operator) = federation().await;
     let site = (federation.leader(0).unwrap() + 1) % 3;

@@ -176,6 +176,7 @@ async fn excluded_site_is_disconnected_everywhere() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn excluded_organisation_loses_its_sites_and_keys() {
     let federation = three().await;
     let out = 2;
@@ -246,6 +247,7 @@ async fn excluded_leader_is_replaced() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn exclusion_without_quorum_is_recorded_later() {
     let mut federation = federation(5).await;
     // The coordinators' context uses s1.

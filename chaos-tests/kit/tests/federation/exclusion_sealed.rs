@@ -44,6 +44,7 @@ fn target_knows(federation: &mut Federation, canary: &Canary) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn target_learns_of_a_sealed_exclusion_only_when_it_takes_effect() {
     let settings = Settings { coordinators: 3, threshold: 3, ..Settings::default() };
     let mut federation = Federation::of(4, settings).await.unwrap();

@@ -17,6 +17,7 @@ const BOUND: Duration = Duration::from_secs(120);
 const OUT: usize = 3;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn leaving_organisation_moves_its_workloads_first() {
     let mut federation = Federation::of(4, Settings::default()).await.unwrap();
     federation.simulate_clusters().await.unwrap();

@@ -63,6 +63,7 @@ async fn paused_agent_raises_the_alarm_at_every_site() {
 
 /// The kernel keeps the connection of a paused agent open.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn paused_agent_gets_no_new_lease() {
     let mut federation = with_exclusive_workload().await;
     let cli = federation.cli.clone();
@@ -86,6 +87,7 @@ async fn paused_agent_gets_no_new_lease() {
 
 /// Without a quorum, nobody closes the lease, and the state says that the copy is ready.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn open_lease_without_grants_raises_the_alarm() {
     let mut federation = with_exclusive_workload().await;
     assert!(!placements(&federation).unwrap().contains("no lease"));

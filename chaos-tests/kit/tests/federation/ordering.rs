@@ -289,6 +289,7 @@ fn ending(market: &Market<'_>, document: &str) -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn order_becomes_active_although_its_provider_restarts_and_its_site_is_lost() -> Result<()> {
     let mut federation = Federation::of(3, Settings::default()).await?;
     federation.simulate_clusters().await?;

@@ -8,6 +8,7 @@ use verbund_model::resource::Mode;
 const MESSAGES: &str = "#frame-messages";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn page_is_never_green_without_proof() {
     let mut federation = Federation::of(3, Settings::default()).await.unwrap();
     federation.simulate_clusters().await.unwrap();

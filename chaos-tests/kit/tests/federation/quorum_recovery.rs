@@ -33,6 +33,7 @@ fn log_of(federation: &Federation, site: usize) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn longest_log_founds_the_next_generation() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(8, settings).await.unwrap();
@@ -204,6 +205,7 @@ async fn found_alone(federation: &Federation, site: usize) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn competing_recoveries_halt_each_other() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await.unwrap();
@@ -274,6 +276,7 @@ fn expect_lease(federation: &Federation, site: usize, generation: u32) -> Result
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn agent_whose_start_was_lost_gets_a_lease_again() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await.unwrap();

@@ -106,6 +106,7 @@ async fn expect_failover(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn parallel_workloads_move_when_any_site_is_lost() {
     let (mut federation, operator) = federation().await;
     let workloads = names("register", 6);
@@ -217,6 +218,7 @@ async fn exclusive_workload_moves_only_after_fencing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn isolated_site_keeps_only_parallel_workloads() {
     let (mut federation, operator) = federation().await;
     let site = three_kinds(&federation, &operator).await;
@@ -279,6 +281,7 @@ fn incidents(federation: &Federation, workload: &str) -> Result<Vec<Incident>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn failover_on_request_waits_for_the_operator() {
     let (mut federation, operator) = federation().await;
     federation.cli.run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"]).unwrap();

@@ -20,6 +20,7 @@ users: [{name: one, user: {exec: {apiVersion: client.authentication.k8s.io/v1, c
 ";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn page_shows_a_failover_and_excludes_a_site() {
     let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
     let mut federation = Federation::of(3, settings).await.unwrap();

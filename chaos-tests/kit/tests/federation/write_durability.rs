@@ -23,6 +23,7 @@ const LEAST_RATE: f64 = 200.0;
 const BOUND: Duration = Duration::from_secs(120);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn acknowledged_writes_survive_two_killed_sites() {
     let mut rng = seeded("federation", "write_durability::acknowledged_writes_survive_two_killed_sites");
     let extra = format!("raft: {{snapshotEntries: {SNAPSHOT}, keptEntries: {KEPT}}}\ncheckpoint: {{quietSeconds: 2}}");

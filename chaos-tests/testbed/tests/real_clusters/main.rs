@@ -31,6 +31,7 @@ fn program() -> PathBuf {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn two_sites_survive_faults_and_leave_no_traces() -> Result<()> {
     let Some(_turn) = turn("two sites side by side").await? else { return Ok(()) };
     let directory = directory()?;

@@ -88,6 +88,7 @@ fn stragglers(said: &Said) -> Vec<(String, serde_json::Value)> {
 }
 
 #[test]
+#[ignore = "long: make e2e WHAT=long"]
 fn writes_continue_while_the_crypto_profile_changes() {
     let cli = Arc::new(UserCli::new());
     let sites = ["nord", "sued", "west"].map(|name| Site::new(&cli, name));

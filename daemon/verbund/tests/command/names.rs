@@ -122,6 +122,7 @@ fn has_name_check(federation: &Federation, state: &str, part: &str) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn foreign_name_is_reported_until_it_is_adopted() {
     let named = Named::at(port(), "fach A 203.0.113.1");
     let federation = federation(&named, [port(), port(), port()]).await;

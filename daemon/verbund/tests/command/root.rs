@@ -45,6 +45,7 @@ fn two_of_three(cli: &UserCli, nord: &Site) {
 }
 
 #[test]
+#[ignore = "long: make e2e WHAT=long"]
 fn writes_continue_while_a_root_is_replaced() {
     let cli = Arc::new(UserCli::new());
     let sites = ["nord", "sued", "west"].map(|name| Site::new(&cli, name));

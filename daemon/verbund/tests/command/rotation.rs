@@ -116,6 +116,7 @@ fn writes_continue_while_an_issuing_ca_is_replaced() {
 }
 
 #[test]
+#[ignore = "long: make e2e WHAT=long"]
 fn node_that_was_off_during_a_rotation_returns() {
     let cli = UserCli::new();
     let [nord, sued, west] = &["nord", "sued", "west"].map(|name| Site::new(&cli, name));

@@ -11,6 +11,7 @@ fn apply(scene: &Scene, spec: &Value) {
 }
 
 #[test]
+#[ignore = "long: make e2e WHAT=long"]
 fn each_gap_is_named_until_its_cause_is_gone() {
     let scene = Scene::new();
     let (nord, sued) = (TestCluster::new("192.0.2.1", false), TestCluster::new("192.0.2.2", false));

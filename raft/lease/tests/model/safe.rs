@@ -65,6 +65,7 @@ fn margin_covers_a_fast_clock() {
 
 /// One voter is replaced with a joint step. Some nodes receive and apply entries later than others.
 #[test]
+#[ignore = "long: make e2e WHAT=long"]
 fn replacing_one_voter_is_safe() {
     let left = Left { verdicts: 1, renewals: 1, proposals: 2, ..Left::default() };
     let case = Case { terms: SHORT, at_once: true, ticks: 1, left, only: few_commit, depth: 8, ..Case::replace_one() };
@@ -89,6 +90,7 @@ fn replacing_two_voters_is_safe() {
 }
 
 #[test]
+#[ignore = "long: make e2e WHAT=long"]
 fn removing_and_adding_a_voter_is_safe() {
     let left = Left { verdicts: 1, renewals: 1, proposals: 4, ..Left::default() };
     let case =

@@ -27,6 +27,7 @@ fn node_of(federation: &Federation, site: usize) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long: make e2e WHAT=long"]
 async fn announced_absence_moves_nothing() {
     let (mut federation, operator) = federation().await;
     let site = federation.leader(0).unwrap();
