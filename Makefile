@@ -5,43 +5,81 @@ ifeq ($(shell uname -m),aarch64)
 export JEMALLOC_SYS_WITH_LG_PAGE ?= 16
 endif
 
-.PHONY: help prerequisites build release dist demo test check chaos chaos-controls chaos-data soak bench bench-failover bench-exclusion bench-page bench-state install clean-demo kubernetes postgres helm testbed testbed-down demo-kubernetes test-data test-files test-fencing test-restarts test-update test-charts test-clients test-portal test-tools screenshots
+.PHONY: help prerequisites build release dist install demo demo-kubernetes clean-demo kubernetes postgres helm testbed testbed-down
+.PHONY: test check advisories chaos chaos-controls chaos-data soak screenshots deb image chart sbom
+
+define help
+Try
+  make demo             run three sites on this machine, until Ctrl-C; make clean-demo deletes them
+  make demo-kubernetes  run the demo on real Kubernetes clusters (root), until Ctrl-C
+  make testbed          start SITES=2 sites with real clusters (root); POSTGRES=1 adds CloudNativePG; make testbed-down stops them
+
+Test
+  make test             run the tests of all crates
+  make check            run what CI runs: format, lints, versions, dependencies, purity, tests, chaos, demo
+  make e2e WHAT=...     run one of the long tests; without WHAT, list them
+  make chaos            run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules
+  make chaos-controls   check that make chaos finds nine bugs that are put in on purpose (root)
+  make chaos-data       run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3
+  make soak             run new seeds of make chaos for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos
+
+Measure
+  make bench            measure the planner, and compare with etcd; WHAT=failover|exclusion|page|state runs another benchmark
+  make screenshots      save screenshots of verbund ui to OUT=DIR; AXE=axe.min.js checks accessibility; ONLY=TEXT or MANUAL=1 selects
+
+Build and release
+  make build            build the binary for the demo, at $(CARGO_TARGET_DIR)/debug/verbund
+  make dist             build the release binary, at $(CARGO_TARGET_DIR)/dist/verbund; takes longer
+  make install          install the release binary in PREFIX=/usr/local, with sudo if necessary
+  make deb              build the Debian package and its SBOM; prints the package's path
+  make image            build the container image for daemons and agents, and its SBOM; prints the image's path
+  make chart            build the Helm chart of the agent; prints its path
+  make sbom             write the binary's SBOM (CycloneDX); prints its path
+  make advisories       check the dependencies against the RustSec database; needs a network
+endef
+
+# Each choice NAME is the target test-NAME.
+define e2e_choices
+Choose one with make e2e WHAT=...
+  data           a workload with PostgreSQL survives the loss of its site with all rows (root); RUNS=10 ONLY=backup TIMINGS=standard OPERATORS=oldest
+  data-controls  release 0.3 loses rows in the cases of data that protect them (root)
+  files          the manual's recipe for files, with a failover and the way back (root)
+  fencing        an exclusive workload never runs twice despite faults (root); RUNS=10
+  restarts       restarts of daemons, agents and API servers do not affect workloads (root); TIMES=10
+  update         a federation of each release in FROM='0.3 0.2' is updated site by site, with RATE=200 writes per second
+  charts         Nextcloud and Zammad run from their official charts, and move with their volumes (root)
+  clients        API clients generated for Python, Java, Go and TypeScript (needs all four)
+  portal         the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus
+  tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
+  packages       the package, the image, cargo install and the agent's chart outside this tree (root)
+endef
+e2e_names = data data-controls files fencing restarts update charts clients portal tools packages
+
+# Each choice NAME is the target bench-NAME.
+define bench_choices
+Choose one with make bench WHAT=...
+  etcd       the planner, and a comparison with etcd (default)
+  failover   the time from the loss of a site until its workloads run and answer elsewhere (root); RUNS=1 is shortest
+  exclusion  how fast all sites close their connections to an excluded member
+  page       each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders
+  state      a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts
+endef
+bench_names = etcd failover exclusion page state
+
+.PHONY: e2e e2e-choices bench bench-choices $(e2e_names:%=test-%) $(bench_names:%=bench-%)
 
 help:
-	@echo "make demo           run three sites on this machine, until Ctrl-C"
-	@echo "make test           run every test"
-	@echo "make chaos          run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules"
-	@echo "make chaos-controls check that make chaos finds nine bugs that are put in on purpose (root)"
-	@echo "make chaos-data     run the random faults on real clusters with PostgreSQL under pgbench (root); SEEDS=1,2 INSTANCES=3"
-	@echo "make soak           run new seeds of make chaos for MINUTES=60, the fuzz targets, and ROUNDS=10 of randomised tests; PARTS=chaos selects"
-	@echo "make check          run what CI runs: format, lints, dependencies, purity, tests"
-	@echo "make bench          measure the planner, and compare with etcd; prints tables and the path of a JSON list"
-	@echo "make bench-failover measure the time from the loss of a site until its workloads run and answer elsewhere (root); RUNS=1 is shortest"
-	@echo "make bench-exclusion measure how fast all sites close their connections to an excluded member"
-	@echo "make bench-page     measure each page of verbund ui with 1,000 workloads on 100 clusters, and 20,000 orders"
-	@echo "make bench-state    measure a daemon with a state of MIB=1024, and with 20,000 orders: memory, write latency, restarts"
-	@echo "make build          build the binary for the demo, at $(CARGO_TARGET_DIR)/debug/verbund"
-	@echo "make dist           build the release binary, at $(CARGO_TARGET_DIR)/dist/verbund; takes longer"
-	@echo "make install        install the release binary in \$$PREFIX/bin (default /usr/local), with sudo if necessary"
-	@echo "make deb            build the Debian package with the service, its user, completion and manual pages; prints its path"
-	@echo "make image          build the container image for daemons and agents; prints its path"
-	@echo "make chart          build the Helm chart of the agent; prints its path"
-	@echo "make clean-demo     delete the demo's federation"
-	@echo "make testbed        start SITES=2 sites with real Kubernetes clusters on this machine (root); POSTGRES=1 adds CloudNativePG"
-	@echo "make testbed-down   stop them"
-	@echo "make demo-kubernetes  run the demo on real Kubernetes clusters (root), until Ctrl-C"
-	@echo "make test-data      test RUNS=10 times that a workload with PostgreSQL survives the loss of its site with all rows (root); ONLY=backup TIMINGS=standard OPERATORS=oldest"
-	@echo "make test-data-controls  check that an earlier release loses rows in the cases of make test-data that protect them (root)"
-	@echo "make test-files     test the manual's recipe for files with a failover and the way back (root)"
-	@echo "make test-fencing   test RUNS=10 times that an exclusive workload never runs twice despite faults (root)"
-	@echo "make test-restarts  test TIMES=10 times that restarts of daemons, agents and API servers do not affect workloads (root)"
-	@echo "make test-update    update a federation of the first release site by site, with RATE=200 writes per second"
-	@echo "make screenshots    save screenshots of verbund ui to OUT=DIR; AXE=axe.min.js checks accessibility; ONLY=TEXT selects pages by name; MANUAL=1 takes those of the manual"
-	@echo "make test-clients   test API clients generated for Python, Java, Go and TypeScript (needs all four)"
-	@echo "make test-portal    test the portal with schemathesis, a generated client, the FOCUS validator, webhook libraries and ORAS; PARTS=focus selects"
-	@echo "make test-tools     test Verbund behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server"
-	@echo "make test-charts    test that Nextcloud and Zammad run from their official charts, and move with their volumes (root)"
-	@echo "make test-packages  test the package, the image, cargo install and the agent's chart outside this tree (root)"
+	@:$(info $(help))
+
+# Returns the targets with the prefix $2 for the words in $3, or the list of choices if $3 is empty or not in the names of $1.
+chosen = $(if $(or $(if $3,,empty),$(filter-out $($1_names),$3)),$1-choices,$(addprefix $2-,$3))
+
+e2e: $(call chosen,e2e,test,$(WHAT))
+bench: $(call chosen,bench,bench,$(or $(WHAT),etcd))
+
+e2e-choices bench-choices: %-choices:
+	$(info $($*_choices))
+	$(error $(if $(WHAT),unknown choice WHAT=$(WHAT),WHAT is missing))
 
 prerequisites:
 	@.ci/prerequisites
@@ -49,6 +87,8 @@ prerequisites:
 # Builds the binary for the demo and the tests. Building a small test as well selects the same features as `make test`, so that
 # dependencies are built only once.
 together = cargo build --locked --workspace --test identity
+with_e2e = $(together) --bin verbund --bin verbund-e2e
+e2e = $(CARGO_TARGET_DIR)/debug/verbund-e2e
 
 build: prerequisites
 	$(together) --bin verbund
@@ -108,58 +148,58 @@ testbed-down:
 
 demo-kubernetes: prerequisites kubernetes postgres
 	@.ci/prerequisites psql
-	$(together) --bin verbund --bin verbund-demo-kubernetes --bin verbund-testbed
-	$(CARGO_TARGET_DIR)/debug/verbund-demo-kubernetes
+	$(with_e2e) --bin verbund-testbed
+	$(e2e) demo
 
-.PHONY: data-programs test-data-controls
+.PHONY: data-programs
 data-programs: prerequisites kubernetes postgres
 	@.ci/databases >/dev/null
-	$(together) --bin verbund --bin verbund-test-data --bin verbund-testbed
+	$(with_e2e) --bin verbund-testbed
 
-test_data = $(CARGO_TARGET_DIR)/debug/verbund-test-data --programs "$$(.ci/databases)" \
+test_data = $(e2e) data --programs "$$(.ci/databases)" \
   $(if $(ONLY),--only $(ONLY)) $(if $(TIMINGS),--timings $(TIMINGS)) $(if $(OPERATORS),--operators $(OPERATORS))
 
 test-data: data-programs
 	$(test_data) --runs $(or $(RUNS),10)
 
 # The last release without the protections.
-test-data-controls: export VERBUND_RELEASE = add58bb2c74ec2e586ae37ca992ce6ae894469e8
 test-data-controls: data-programs
-	@.ci/first-release
-	VERBUND_BIN=$$(.ci/first-release where) $(test_data) --controls
+	old=$$(.ci/old-release 0.3) && VERBUND_BIN=$$old $(test_data) --controls
 
 chaos-data: data-programs
 	$(test_data) --seeds $(or $(SEEDS),$$(shuf -i 1-999999 -n 8 | paste -sd,)) --instances $(or $(INSTANCES),1)
 
 test-files: prerequisites kubernetes postgres
-	$(together) --bin verbund --bin verbund-test-files --bin verbund-testbed
-	programs=$$(.ci/files) && $(CARGO_TARGET_DIR)/debug/verbund-test-files "$$programs"
+	$(with_e2e) --bin verbund-testbed
+	programs=$$(.ci/files) && $(e2e) files "$$programs"
 
 test-fencing: prerequisites kubernetes
-	$(together) --bin verbund --bin verbund-test-fencing
-	$(CARGO_TARGET_DIR)/debug/verbund-test-fencing --runs $(or $(RUNS),10)
+	$(with_e2e)
+	$(e2e) fencing --runs $(or $(RUNS),10)
 
 test-restarts: prerequisites kubernetes
-	$(together) --bin verbund --bin verbund-test-restarts
-	$(CARGO_TARGET_DIR)/debug/verbund-test-restarts --times $(or $(TIMES),10)
+	$(with_e2e)
+	$(e2e) restarts --times $(or $(TIMES),10)
 
+# FROM may also name 0.1, from which there is no step back.
 test-update: prerequisites
-	@.ci/first-release
-	$(together) --bin verbund --bin verbund-test-update
-	$(CARGO_TARGET_DIR)/debug/verbund-test-update --from "$$(.ci/first-release where)" --rate $(or $(RATE),200)
+	$(with_e2e)
+	for release in $(or $(FROM),0.3 0.2); do \
+	  old=$$(.ci/old-release $$release) && $(e2e) update --from "$$old" --rate $(or $(RATE),200) || exit; \
+	done
 
 test-charts: prerequisites kubernetes helm
 	@.ci/charts
-	$(together) --bin verbund --bin verbund-test-charts
-	$(CARGO_TARGET_DIR)/debug/verbund-test-charts --quiet $(or $(QUIET),300)
+	$(with_e2e)
+	$(e2e) charts --quiet $(or $(QUIET),300)
 
 screenshots: prerequisites
-	$(together) --bin verbund --bin verbund-screenshots
-	$(CARGO_TARGET_DIR)/debug/verbund-screenshots --out $(or $(OUT),$(CARGO_TARGET_DIR)/screenshots) $(if $(AXE),--axe $(AXE)) $(if $(ONLY),--only $(ONLY)) $(if $(MANUAL),--manual)
+	$(with_e2e)
+	$(e2e) screenshots --out $(or $(OUT),$(CARGO_TARGET_DIR)/screenshots) $(if $(AXE),--axe $(AXE)) $(if $(ONLY),--only $(ONLY)) $(if $(MANUAL),--manual)
 
 test-packages: prerequisites kubernetes helm
 	@.ci/prerequisites deb image packages
-	$(together) --bin verbund-test-agent-chart $(if $(VERBUND),,--bin verbund)
+	$(together) --bin verbund-e2e $(if $(VERBUND),,--bin verbund)
 	@VERBUND=$(or $(VERBUND),$(CARGO_TARGET_DIR)/debug/verbund) .ci/packages
 
 test: prerequisites kubernetes helm
@@ -184,43 +224,33 @@ soak: prerequisites
 check:
 	.ci/run
 
-# Daemons run without backtraces. With them, the benchmarks would measure the backtraces.
-bench bench-failover bench-exclusion bench-page bench-state: export RUST_BACKTRACE = 0
+advisories:
+	@.ci/prerequisites check
+	cargo deny --config .deny.toml check advisories
 
-bench: dist
+# Daemons run without backtraces. With them, the benchmarks would measure the backtraces.
+$(bench_names:%=bench-%): export RUST_BACKTRACE = 0
+
+bench-etcd: dist
 	@.ci/kubernetes etcd
 	cargo build --locked --release --workspace --bin verbund-bench
 	@VERBUND_BIN=$(CARGO_TARGET_DIR)/dist/verbund .ci/bench
 
 # Timers decide these figures, so the build of the tests is fast enough.
 bench-failover: prerequisites kubernetes postgres
-	$(together) --bin verbund --bin verbund-bench-failover --bin verbund-bench-failover-sites
-	$(CARGO_TARGET_DIR)/debug/verbund-bench-failover --runs $(or $(RUNS),5) \
-	  --out $(CARGO_TARGET_DIR)/bench/verbund-bench-failover.json
-	$(CARGO_TARGET_DIR)/debug/verbund-bench-failover-sites --runs $(or $(RUNS),10) \
-	  --with $(CARGO_TARGET_DIR)/bench/verbund-bench-failover.json
+	$(with_e2e) --bin verbund-bench
+	$(CARGO_TARGET_DIR)/debug/verbund-bench failover --runs $(or $(RUNS),5)
+	$(e2e) failover --runs $(or $(RUNS),10) --with $(CARGO_TARGET_DIR)/bench/verbund-bench-failover.json
 
-bench-exclusion: release
-	cargo build --locked --release --workspace --bin verbund-bench-exclusion
-	@VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench-exclusion \
-	  --out $(CARGO_TARGET_DIR)/bench/verbund-bench-exclusion.json
-
-bench-page: release
-	cargo build --locked --release --workspace --bin verbund-bench-page
-	@VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench-page \
-	  --out $(CARGO_TARGET_DIR)/bench/verbund-bench-page.json
-
-bench-state: release
-	cargo build --locked --release --workspace --bin verbund-bench-state
-	@VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench-state \
-	  --mib $(or $(MIB),1024) --out $(CARGO_TARGET_DIR)/bench/verbund-bench-state.json
+bench-state: options = --mib $(or $(MIB),1024)
+bench-exclusion bench-page bench-state: bench-%: release
+	cargo build --locked --release --workspace --bin verbund-bench
+	@VERBUND_BIN=$(CARGO_TARGET_DIR)/release/verbund $(CARGO_TARGET_DIR)/release/verbund-bench $* $(options)
 
 # Builds as the calling user, and uses root only if that user cannot write to the destination.
 install: dist
 	@to=$(DESTDIR)$(or $(PREFIX),/usr/local)/bin/verbund; from=$(CARGO_TARGET_DIR)/dist/verbund; \
 	install -D -m 0755 $$from $$to 2>/dev/null || sudo install -D -m 0755 $$from $$to; echo "$$to"
-
-.PHONY: deb image chart test-packages
 
 # Packages contain the released binary, or the one in VERBUND.
 packages = $(CARGO_TARGET_DIR)/packages
@@ -237,3 +267,8 @@ image:
 
 chart: helm
 	@$$(.ci/helm where) package --destination $(packages) deploy/chart
+
+sbom_file = $(packages)/verbund-$(shell sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml).cdx.json
+
+sbom:
+	@.ci/sbom $(sbom_file) && echo $(sbom_file)

@@ -1,33 +1,54 @@
-//! Compares Verbund and etcd in one run, with the same kind of client. Each has three nodes on loopback, with TLS on every
-//! connection, fsync, 256-byte values, at most 16 connections, and the same number of outstanding requests. The rounds of both
-//! alternate, and medians count. The last line of the output is the path of a JSON list of all rows.
+//! Benchmarks of whole federations on loopback. Each prints its tables. The last line of the output is the path of a
+//! JSON list of all rows.
 
-mod checks;
-mod etcd;
-mod load;
-mod options;
-mod ours;
-mod report;
-mod rounds;
-mod workload;
+mod comparison;
+mod exclusion;
+mod failover;
+mod page;
+mod state;
 
 use std::path::Path;
 use std::process::ExitCode;
 
-use clap::Parser as _;
+use clap::{Parser, Subcommand};
+use verbund_kit::bench::Files;
 
-use options::{NAME, Options};
+/// Measures federations of real processes on this machine.
+#[derive(Parser)]
+#[command(name = "verbund-bench", mut_args(|option| option.global(true)))]
+struct Options {
+    #[command(subcommand)]
+    benchmark: Benchmark,
+    #[command(flatten)]
+    files: Files,
+}
+
+#[derive(Subcommand)]
+enum Benchmark {
+    Etcd(comparison::Options),
+    Failover(failover::Options),
+    Exclusion(exclusion::Options),
+    Page(page::Options),
+    State(state::Options),
+}
 
 #[tokio::main]
 async fn main() -> ExitCode {
-    let options = Options::parse();
-    let measure = async |directory: &Path| {
-        let peer = etcd::Cluster::start(&directory.join("etcd")).await?;
-        let ours = ours::Cluster::start(&directory.join("verbund")).await?;
-        println!("Verbund beside etcd {}: {} rounds of {:?}", peer.version, options.rounds(), options.span().measured);
-        let mut rounds = rounds::Rounds::new(options.clone(), ours, peer);
-        rounds.run().await?;
-        Ok(report::print(&rounds.into_results()))
+    let Options { benchmark, files } = Options::parse();
+    let name = match benchmark {
+        Benchmark::Etcd(_) => "verbund-bench",
+        Benchmark::Failover(_) => "verbund-bench-failover",
+        Benchmark::Exclusion(_) => "verbund-bench-exclusion",
+        Benchmark::Page(_) => "verbund-bench-page",
+        Benchmark::State(_) => "verbund-bench-state",
     };
-    options.files.run(NAME, measure).await
+
+    let measure = async |directory: &Path| match &benchmark {
+        Benchmark::Etcd(options) => comparison::measure(options, directory).await,
+        Benchmark::Failover(options) => failover::measure(options, directory).await,
+        Benchmark::Exclusion(options) => exclusion::measure(options, directory).await,
+        Benchmark::Page(options) => page::measure(options, directory).await,
+        Benchmark::State(options) => state::measure(options, directory).await,
+    };
+    files.run(name, measure).await
 }

@@ -1,0 +1,34 @@
+//! Tests applications as administrations run them, with their makers' charts, on two real clusters. They are applied, repaired,
+//! updated, moved when their site is lost, and moved back, with all volumes.
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use clap::Args;
+use verbund_sites::charts::{Trial, applications};
+use verbund_sites::{Federation, Guards, Plan};
+
+use crate::setup::Location;
+
+/// Runs charts of Nextcloud and Zammad, and other objects that claim volumes, on real clusters. Needs root, and .ci/charts.
+#[derive(Args)]
+pub struct Options {
+    /// Only this workload. Can be given several times [default: all].
+    #[arg(long, value_name = "WORKLOAD")]
+    only: Vec<String>,
+    /// Time during which the agents must not write anything, in seconds.
+    #[arg(long, value_name = "SECONDS", default_value_t = 300)]
+    quiet: u64,
+    #[command(flatten)]
+    location: Location,
+}
+
+pub async fn run(options: &Options) -> Result<()> {
+    let (directory, _temporary) = options.location.create()?;
+    let federation = Federation::up(&directory, &Plan::of(3, Guards::Real)).await?;
+
+    let mut chosen = applications(federation.cli())?;
+    chosen.retain(|one| options.only.is_empty() || options.only.iter().any(|name| name == one.name));
+    ensure!(!chosen.is_empty(), "unknown workload: {:?}", options.only);
+    Trial::prepare(federation, chosen).await?.run(Duration::from_secs(options.quiet)).await
+}

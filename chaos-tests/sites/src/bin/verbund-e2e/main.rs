@@ -1,0 +1,68 @@
+//! Runs whole federations from end to end: the long tests, the failover benchmark and the demo on real clusters, and
+//! the screenshots.
+
+mod agent_chart;
+mod charts;
+mod data;
+mod demo;
+mod failover;
+mod fencing;
+mod files;
+mod restarts;
+mod screenshots;
+mod setup;
+mod update;
+
+use std::process::ExitCode;
+
+use anyhow::Result;
+use clap::Parser;
+use futures::FutureExt as _;
+use verbund_kit::bench::ended;
+use verbund_sites::or_interrupted;
+use verbund_testbed::may_run;
+
+const NAME: &str = "verbund-e2e";
+
+/// Runs whole federations from end to end.
+#[derive(Parser)]
+#[command(name = NAME)]
+enum Scenario {
+    Data(data::Options),
+    Files(files::Options),
+    Fencing(fencing::Options),
+    Restarts(restarts::Options),
+    Update(update::Options),
+    Charts(charts::Options),
+    AgentChart(agent_chart::Options),
+    Failover(failover::Options),
+    Demo(demo::Options),
+    Screenshots(screenshots::Options),
+}
+
+#[tokio::main]
+async fn main() -> ExitCode {
+    ended(NAME, run(&Scenario::parse()).await)
+}
+
+async fn run(scenario: &Scenario) -> Result<()> {
+    let needs_root = !matches!(scenario, Scenario::Update(_) | Scenario::Screenshots(_));
+    if needs_root && !may_run("a run on real clusters")? {
+        return Ok(());
+    }
+
+    let work = match scenario {
+        Scenario::Data(options) => data::run(options).boxed_local(),
+        Scenario::Files(options) => files::run(options).boxed_local(),
+        Scenario::Fencing(options) => fencing::run(options).boxed_local(),
+        Scenario::Restarts(options) => restarts::run(options).boxed_local(),
+        Scenario::Update(options) => update::run(options).boxed_local(),
+        Scenario::Charts(options) => charts::run(options).boxed_local(),
+        Scenario::AgentChart(options) => agent_chart::run(options).boxed_local(),
+        Scenario::Failover(options) => failover::run(options).boxed_local(),
+        Scenario::Screenshots(options) => screenshots::run(options.clone()).boxed_local(),
+        // Ctrl-C is the normal end of the demo.
+        Scenario::Demo(options) => return demo::run(options).await,
+    };
+    or_interrupted(work).await
+}

@@ -1,0 +1,295 @@
+//! Takes screenshots of every page of `verbund ui`, in both languages, light and dark, wide and narrow, for a federation of three
+//! sites that it starts itself. With axe-core, it also prints accessibility problems.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use anyhow::{Context as _, Result, ensure};
+use clap::Args;
+use serde_json::Value;
+use verbund_kit::market::{CUSTOMER, DELIVERY, Market, ORDER, TEMPLATE};
+use verbund_kit::{Browser, Federation, Operator, Process, Settings, Ui, Workload};
+use verbund_model::resource::Mode;
+
+/// Widths of a screen and of a telephone, in pixels. A screen of 1,280 pixels at 400 % zoom is as narrow.
+const WIDTHS: [u32; 2] = [1280, 320];
+const MANUAL_WIDTHS: [u32; 2] = [1440, 390];
+const MAIN_PAGES: [&str; 6] = ["/", "/workloads", "/sites", "/catalogue", "/todo", "/administration"];
+/// How long a page may take until it no longer changes.
+const SETTLE: Duration = Duration::from_millis(500);
+
+/// Realistic offers and evidence.
+const FURNITURE: &str = r#"
+apiVersion: verbund.de/v1
+kind: CatalogueEntry
+metadata: {name: geodaten}
+spec:
+  organisation: o1
+  schemaVersion: 1
+  document:
+    titel: Geodaten für Kommunen
+    beschreibung: Karten, Luftbilder und Flurstücke als Dienste nach OGC, täglich erneuert.
+    zone: internal
+    schutzbedarf: normal
+    kategorie: Fachdaten
+    servicezeit: Montag bis Freitag, 7 bis 18 Uhr
+---
+apiVersion: verbund.de/v1
+kind: CatalogueEntry
+metadata: {name: melderegister-auskunft}
+spec:
+  organisation: o1
+  schemaVersion: 1
+  document: {titel: Auskunft aus dem Melderegister, zone: raised, schutzbedarf: hoch, kategorie: Register}
+---
+apiVersion: verbund.de/v1
+kind: Evidence
+metadata: {name: c5-s1}
+spec:
+  subject: {site: s1}
+  kind: c5
+  issuer: Example Audit GmbH
+  document: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
+  validUntil: "END"
+"#;
+
+/// Soon enough to cause a warning.
+const ENDS_IN: Duration = Duration::from_hours(40 * 24);
+
+/// Takes screenshots of every page of `verbund ui`.
+#[derive(Args, Clone)]
+pub struct Options {
+    /// Directory for the screenshots.
+    #[arg(long, value_name = "DIR")]
+    out: PathBuf,
+    /// axe.min.js of axe-core: each page is checked against WCAG 2.2 AA.
+    #[arg(long, value_name = "FILE")]
+    axe: Option<PathBuf>,
+    /// Only pages whose name contains this text.
+    #[arg(long, value_name = "TEXT", default_value = "")]
+    only: String,
+    /// Only the screenshots of the manual: the first screen of the main pages.
+    #[arg(long, conflicts_with = "only")]
+    manual: bool,
+}
+
+/// Takes screenshots for one user after another.
+struct Camera {
+    browser: Browser,
+    out: PathBuf,
+    axe: Option<String>,
+    only: String,
+    pages: usize,
+    found: usize,
+}
+
+impl Camera {
+    /// Takes each page in both languages, light and dark, wide and narrow. `whose` is the prefix of the file names.
+    async fn take(&mut self, ui: &Ui, whose: &str, pages: &[&str]) -> Result<()> {
+        let names = pages.iter().map(|page| (*page, format!("{whose}{}", named(page))));
+        let pages: Vec<_> = names.filter(|(_, name)| name.contains(&self.only)).collect();
+        if pages.is_empty() {
+            return Ok(());
+        }
+        self.browser.visit(ui).await?;
+        for language in ["de", "en"] {
+            self.browser.go("/").await?;
+            self.browser.click(&format!("[name=language][value={language}]")).await?;
+            for (width, dark) in WIDTHS.into_iter().flat_map(|width| [(width, false), (width, true)]) {
+                self.browser.appear(width, dark).await?;
+                for (page, name) in &pages {
+                    self.browser.go(page).await?;
+                    tokio::time::sleep(SETTLE).await;
+                    let theme = if dark { "dark" } else { "light" };
+                    let name = format!("{name}-{language}-{theme}-{width}.png");
+                    std::fs::write(self.out.join(&name), self.browser.picture(true).await?)?;
+                    if let Some(axe) = &self.axe {
+                        self.found += check(&self.browser, axe, &name).await?;
+                    }
+                }
+            }
+        }
+        self.pages += pages.len();
+        Ok(())
+    }
+
+    /// Takes the screenshots of the manual.
+    async fn take_for_manual(&self) -> Result<()> {
+        for language in ["de", "en"] {
+            self.browser.go("/").await?;
+            self.browser.click(&format!("[name=language][value={language}]")).await?;
+            for (width, page) in MANUAL_WIDTHS.into_iter().flat_map(|width| MAIN_PAGES.map(|page| (width, page))) {
+                self.browser.appear(width, false).await?;
+                self.browser.go(page).await?;
+                tokio::time::sleep(SETTLE).await;
+                let name = format!("{}-{language}-{width}.png", named(page));
+                std::fs::write(self.out.join(name), self.browser.picture(false).await?)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+pub async fn run(Options { out, axe, only, manual }: Options) -> Result<()> {
+    std::fs::create_dir_all(&out)?;
+    let axe = axe.map(|file| std::fs::read_to_string(&file).context(file.display().to_string())).transpose()?;
+
+    let settings = Settings { coordinators: 3, threshold: 2, ..Settings::default() };
+    let mut federation = Federation::of(3, settings).await?;
+    federation.simulate_clusters().await?;
+    let operator = Operator::new(&federation, "ops", 0).await?;
+    let names = ["bauantrag", "kfz-zulassung", "melderegister", "wohngeld"];
+    let workloads = names.into_iter().map(|name| Workload::new(name, Mode::Parallel { copies: 1 }));
+    let mut workloads = workloads.collect::<Result<Vec<_>>>()?;
+    workloads.iter_mut().for_each(|one| one.spec.requirements.amounts.cpu_millis = 8_000);
+    operator.settle_at(&federation, 2, &workloads).await?;
+    furnish(&federation)?;
+    let _serve = order(&Market(&federation))?;
+
+    // Administrators see buttons that other users do not have.
+    let ui = Ui::start(&federation.cli, "s1").await?;
+    let browser = Browser::open(&federation.cli, &ui).await?;
+    let cluster = federation.sites[0].clusters.first().map(|cluster| cluster.name.clone()).unwrap_or_default();
+    browser.go("/workloads/melderegister").await?;
+    browser.until("#runs", "ready").await?;
+
+    // An outage leaves a timeline, and changes to review.
+    federation.lose(2)?;
+    browser.until("#timeline", "From the first step to the last").await?;
+    federation.bring_back(2).await?;
+    browser.until_gone("#frame-messages .alert").await?;
+
+    let pages = [
+        "/",
+        "/workloads",
+        "/new",
+        "/new?from=chart",
+        "/todo",
+        "/search?q=melde",
+        "/administration",
+        "/workloads/melderegister",
+        "/workloads/melderegister/move?how=failover",
+        "/workloads/melderegister/move?how=drill",
+        "/workloads/melderegister/move?how=relocate",
+        "/workloads/melderegister/drill",
+        "/workloads/melderegister/secrets",
+        "/workloads/melderegister/output",
+        "/coordinators",
+        "/sites",
+        "/sites/s1",
+        "/sites/s1/add-cluster",
+        &format!("/clusters/{cluster}"),
+        &format!("/clusters/{cluster}/drain"),
+        "/people",
+        "/people/o1",
+        "/people/o1/admin",
+        "/evidence",
+        "/evidence/c5-s1",
+        "/exceptions/nah",
+        "/catalogue",
+        "/catalogue?q=register",
+        "/catalogue/geodaten",
+        "/catalogue/postgresql",
+        "/orders",
+        "/orders/archiv-db",
+        "/statements",
+        "/exclusion",
+        "/exclusion?site=s3",
+        "/apply?kind=workloads&name=melderegister",
+        "/record",
+        "/resources",
+        "/resources/keys",
+        "/resources/workloads/melderegister",
+        "/accessibility",
+        "/nothing",
+    ];
+
+    let mut camera = Camera { browser, out, axe, only, pages: 0, found: 0 };
+    if manual {
+        return camera.take_for_manual().await;
+    }
+    camera.take(&Ui::start(&federation.cli, "s1").await?, "", &pages).await?;
+    let theirs = [
+        "/",
+        "/catalogue/postgresql",
+        "/catalogue/postgresql/order?plan=s",
+        "/orders/melde-db",
+        "/orders/melde-db/change",
+    ];
+    camera.take(&Ui::start(&federation.cli, CUSTOMER).await?, "customer-", &theirs).await?;
+    exclusion(&federation, &mut camera).await?;
+
+    let Camera { out, pages, found, .. } = camera;
+    println!("{}: {pages} pages, each in both languages, light and dark, wide and narrow", out.display());
+    ensure!(found == 0, "axe found {found} faults");
+    Ok(())
+}
+
+/// Takes the pages of two coordinators, from the first signature of an exclusion on, and pages of their other decisions.
+async fn exclusion(federation: &Federation, camera: &mut Camera) -> Result<()> {
+    let first = Ui::start(&federation.cli, "coordinator-1").await?;
+    let second = Ui::start(&federation.cli, "coordinator-2").await?;
+    federation.register_sealing_keys()?;
+    let proposed = || {
+        let (said, _) = federation.draw_up(2, &[])?;
+        let proposal = serde_json::from_str::<Value>(&said.out)?["proposal"].clone();
+        Ok::<_, anyhow::Error>(proposal.as_str().with_context(|| format!("{said:?}"))?.to_owned())
+    };
+    let (signed, other) = (proposed()?, proposed()?);
+    let (page, void) = (format!("/proposals/{signed}"), format!("/proposals/{other}"));
+    camera.take(&first, "signed-", &[&page]).await?;
+    // Some actions are only on the pages of coordinators.
+    let theirs =
+        ["/", &page, "/exclusion", "/coordinators", "/sites/s1", "/people/o1", "/evidence/c5-s1", "/exceptions/nah"];
+    camera.take(&second, "waiting-", &theirs).await?;
+    federation.cli.run_to(&["--context", "coordinator-2", "proposal", "approve", &signed, "--yes"], &[0, 4])?;
+    let task = ["task", "set", "bsi", "--summary", "Das BSI benachrichtigen", "--due", "3d", "--directive", "1"];
+    federation.cli.run(&[&["--context", "coordinator-1"][..], &task].concat())?;
+    camera.take(&second, "in-force-", &[&page, "/directives/1", "/tasks/bsi"]).await?;
+    camera.take(&second, "void-", &[&void]).await
+}
+
+/// Creates content for pages that would otherwise be empty.
+fn furnish(federation: &Federation) -> Result<()> {
+    let cli = &federation.cli;
+    Market(federation).open()?;
+    let end = SystemTime::now().duration_since(UNIX_EPOCH)? + ENDS_IN;
+    let end = verbund_model::instant::rfc3339(u64::try_from(end.as_millis())?);
+    let file = cli.path("furniture.yaml");
+    std::fs::write(&file, FURNITURE.replace("END", &end))?;
+    cli.run(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
+    let reason = "Das zweite Rechenzentrum im Norden ist noch im Bau.";
+    let exception = ["exception", "request", "nah", "--workload", "melderegister", "--reason", reason];
+    cli.run(&[&["--context", "s1"][..], &exception].concat()).map(drop)
+}
+
+/// Places an order that becomes active, and one that waits for approval. Returns the process that delivers them.
+fn order(market: &Market<'_>) -> Result<Process> {
+    let serve = market.serve(TEMPLATE, DELIVERY)?;
+    market.run(CUSTOMER, "create order-key")?;
+    market.order(ORDER)?;
+    market.order(&ORDER.replace("melde-db", "archiv-db").replace("plan: s", "plan: m"))?;
+    market.until_state("melde-db", "active").map(|_| serve)
+}
+
+/// Returns the file name for a page. Digests are left out, because they differ between runs.
+fn named(page: &str) -> String {
+    let page = if page.starts_with("/proposals/") { "/proposal" } else { page };
+    let name: String = page.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '-' }).collect();
+    let name = name.trim_matches('-');
+    if name.is_empty() { "overview".to_owned() } else { name.to_owned() }
+}
+
+/// Prints the problems that axe finds on the open page, and returns their number.
+async fn check(browser: &Browser, axe: &str, page: &str) -> Result<usize> {
+    browser.run(axe).await?;
+    let rules = r#"["wcag2a","wcag2aa","wcag21a","wcag21aa","wcag22aa","best-practice"]"#;
+    let script = format!(
+        "const done = arguments[0]; axe.run(document, {{ runOnly: {rules} }}).then((found) => \
+         done(found.violations.map((one) => [one.id, one.help, one.nodes[0].html])))"
+    );
+    let found = browser.run_async(&script).await?;
+    let all = found.as_array().map(Vec::as_slice).unwrap_or_default();
+    all.iter().for_each(|one: &Value| println!("{}: {one}", Path::new(page).display()));
+    Ok(all.len())
+}

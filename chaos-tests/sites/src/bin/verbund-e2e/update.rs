@@ -1,0 +1,325 @@
+//! Updates a federation from an earlier release to the current version, site by site, under a steady load of writes and
+//! with workloads at each site. Clients, agents and daemons of both releases work together meanwhile. One site goes back
+//! once. At the end, the coordinators switch on the newest log format.
+
+use std::net::Ipv4Addr;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, ensure};
+use clap::Args;
+use serde_json::{Value, json};
+use verbund_kit::checker::{check_members, equal_heads};
+use verbund_kit::federation::COORDINATOR;
+use verbund_kit::federation::clusters::SIMULATED;
+use verbund_kit::placements::{All, expect_untouched};
+use verbund_kit::traffic::{History, Load, Traffic};
+use verbund_kit::{
+    Author, Cluster, Federation, Operator, Placements, Serving, Settings, UserCli, Workload, cli, until_async,
+};
+use verbund_model::Hash;
+use verbund_model::resource::{FenceLevel, Mode};
+use verbund_sites::Sample;
+
+/// Number of sites, each with a voter and a simulated cluster.
+const SITES: usize = 3;
+const LAST: usize = SITES - 1;
+/// Timings during an update from 0.1. Its daemon takes up to eight seconds to stop, and does not announce its restart.
+/// With the usual timings, its site would be lost, and the lease of its cluster would end.
+const PATIENT: [&str; 6] = ["--lease", "30s", "--margin", "6s", "--unreachable-after", "30s"];
+/// The usual timings.
+const USUAL: [&str; 6] = ["--lease", "8400ms", "--margin", "1600ms", "--unreachable-after", "2s"];
+/// How long anything may take on a busy machine.
+const BOUND: Duration = Duration::from_secs(120);
+
+/// Checks a rolling update from an earlier release. It must not lose an acknowledged write, and not move or restart a workload.
+#[derive(Args)]
+pub struct Options {
+    /// The binary of an earlier release. .ci/release builds it.
+    #[arg(long)]
+    from: PathBuf,
+    /// Load in writes per second, each with its own signature.
+    #[arg(long, default_value_t = 200)]
+    rate: u32,
+    /// Number of acknowledged writes before the next site is updated.
+    #[arg(long, default_value_t = 2_000)]
+    between: usize,
+}
+
+pub async fn run(options: &Options) -> Result<()> {
+    println!("founding a federation of {SITES} sites with {}", options.from.display());
+    let settings = Settings { binary: Some(options.from.clone()), ..Settings::default() };
+    let mut federation = Federation::of(SITES, settings).await?;
+    let old = federation.cli.clone();
+    federation.simulate_clusters().await?;
+    let operator = Operator::new(&federation, "ops", 0).await?;
+    let workloads = deploy(&federation, &operator).await?;
+
+    // A simulated cluster ends with its agent. This one runs none of these workloads, so that its agent can be updated
+    // before the other sites are.
+    let idle = federation.add_cluster(0, SIMULATED)?;
+    federation.sites[0].clusters[idle].launch(&old)?;
+    federation.clusters_ready().await?;
+
+    // 0.1 has no `upgrade`. It needs longer timings, and cannot open a data directory after a later release.
+    let is_first_release = old.say(&["upgrade", "--help"])?.code != 0;
+    if is_first_release {
+        set_timings(&federation, &PATIENT)?;
+    }
+
+    old.run(&["--context", "s1", "role", "bind", "admin", "softwarebetreiber", "--org", "o1"])?;
+    let author = federation.new_provider("load")?;
+    let before = placements(&federation, &operator).await?;
+    let traffic = Traffic::start(&federation, &author, Load { rate: options.rate, ..Load::default() }).await?;
+
+    federation.cli = old.clone().with_binary(cli::binary()?);
+    let mut rollout = Rollout {
+        federation: &mut federation,
+        operator: &operator,
+        traffic: &traffic,
+        old: &old,
+        between: options.between,
+        steps: 0,
+    };
+    rollout.run(idle, !is_first_release).await?;
+
+    traffic.acknowledge(options.between).await?;
+    raise_format(&federation)?;
+    use_old_client_and_agent(&federation, &old, "mixed-last").await?;
+    traffic.acknowledge(options.between).await?;
+    let history = traffic.stop().await?;
+
+    let now = placements(&federation, &operator).await?;
+    expect_untouched(&federation, &before, &now, &workloads).with_context(|| federation.logs())?;
+    println!("none of {} workloads was moved or restarted", workloads.len());
+    judge(&federation, &author, &history).await?;
+
+    if is_first_release {
+        set_timings(&federation, &USUAL)?;
+    }
+    stay_away(&mut federation, &operator, &workloads).await.context("the control")?;
+    update_agents(&mut federation, &workloads).await?;
+    announce_absence(&federation).context("the newest log format is on, but its command is refused")
+}
+
+/// The replacement of all daemons, under load.
+struct Rollout<'a> {
+    federation: &'a mut Federation,
+    operator: &'a Operator,
+    traffic: &'a Traffic,
+    /// The earlier release.
+    old: &'a UserCli,
+    /// Number of acknowledged writes before each step.
+    between: usize,
+    /// Number of steps so far.
+    steps: usize,
+}
+
+impl Rollout<'_> {
+    /// Updates all daemons, and the agent of the first site's cluster `idle`.
+    async fn run(&mut self, idle: usize, can_go_back: bool) -> Result<()> {
+        let new = self.federation.cli.clone();
+        self.step(0, &new).await?;
+        update_agent(&new, &mut self.federation.sites[0].clusters[idle])?;
+        self.step(1, &new).await?;
+
+        refuses_new_format(self.federation, LAST)?;
+        self.step(LAST, &new).await?;
+
+        if can_go_back {
+            println!("going back to the earlier release at one site");
+            self.step(LAST, self.old).await?;
+            refuses_new_format(self.federation, LAST)?;
+            self.step(LAST, &new).await?;
+        }
+        Ok(())
+    }
+
+    /// Restarts a site's daemon with `release`, and checks that both releases still work together.
+    async fn step(&mut self, site: usize, release: &UserCli) -> Result<()> {
+        self.traffic.acknowledge(self.between).await?;
+        restart(self.federation, site, release).await?;
+        self.steps += 1;
+
+        // Replicas of both releases must place the workload in the same way.
+        let late = Workload::new(&format!("late-{}", self.steps), Mode::Parallel { copies: 1 })?;
+        self.operator.apply(self.federation, site, &[late]).await?;
+
+        self.old.run(&["--context", &self.federation.sites[site].name, "list", "workloads"])?;
+        use_old_client_and_agent(self.federation, self.old, &format!("mixed-{}", self.steps)).await
+    }
+}
+
+/// Applies an exclusive and a parallel workload at each site. Returns their names.
+async fn deploy(federation: &Federation, operator: &Operator) -> Result<Vec<String>> {
+    let mut names = Vec::new();
+    for site in 0..SITES {
+        let name = &federation.sites[site].name;
+        let register = Workload::new(&format!("register-{name}"), Mode::Exclusive { fence: FenceLevel::Guard })?;
+        let portal = Workload::new(&format!("portal-{name}"), Mode::Parallel { copies: 1 })?;
+        let both = [register, portal];
+        operator.settle_at(federation, site, &both).await?;
+        names.extend(both.map(|workload| workload.name.to_string()));
+    }
+    Ok(names)
+}
+
+/// Checks that the newest log format stays off while the daemon of `old` does not know it, and that its commands are
+/// refused.
+fn refuses_new_format(federation: &Federation, old: usize) -> Result<()> {
+    let name = &federation.sites[old].name;
+    let refusal =
+        federation.switch_all_on().err().context("a format was switched on although a node does not know it")?;
+    let refusal = format!("{refusal:#}");
+    ensure!(refusal.contains("cannot be switched on yet") && refusal.contains(&format!("({name})")), "{refusal}");
+
+    let refusal = announce_absence(federation).err().context("a command of a later format was accepted")?;
+    ensure!(format!("{refusal:#}").contains("verbund federation upgrade"), "{refusal:#}");
+    println!("while {name} runs the earlier release, newer formats stay off, and their commands are refused");
+    Ok(())
+}
+
+/// Submits a command of log format 7.
+fn announce_absence(federation: &Federation) -> Result<()> {
+    federation.cli.run(&["--context", "s1", "node", "away", "0.1", "--for", "10s", "--yes"]).map(drop)
+}
+
+/// Switches on all log formats that the current version knows.
+fn raise_format(federation: &Federation) -> Result<()> {
+    // Exit code 5 means that a format can be switched on.
+    let plan = |code| -> Result<Value> {
+        let out = federation.cli.run_to(&["--context", COORDINATOR, "upgrade", "plan", "-o", "json"], &[code])?;
+        Ok(serde_json::from_str(&out)?)
+    };
+
+    let before = plan(5)?;
+    federation.switch_all_on()?;
+    let after = plan(0)?;
+    println!("raised the log format from {} to {}", before["switchedOn"], after["switchedOn"]);
+    Ok(())
+}
+
+/// Applies and deletes a workload with the earlier command line, through the first site's daemon, which is updated. The
+/// earlier agent of the second site must start and stop it.
+async fn use_old_client_and_agent(federation: &Federation, old: &UserCli, name: &str) -> Result<()> {
+    let site = &federation.sites[1];
+    let serves_on = async |wanted: usize| {
+        let look = || async {
+            let serving = Serving::read(&site.clusters)?;
+            ensure!(serving.now(name).len() == wanted, "{:?}", serving.of(name));
+            Ok(())
+        };
+        let what = format!("{name} serving on {wanted} clusters of {}", site.name);
+        until_async(&what, BOUND, look).await.with_context(|| federation.logs())
+    };
+
+    // A simulated cluster starts no containers, so the sink is never contacted.
+    let (mode, sink) = (verbund_sites::Mode::Parallel, (Ipv4Addr::LOCALHOST, 0).into());
+    let sample = Sample { name: name.to_owned(), organisation: "o1".to_owned(), mode, stop_budget: 1_000, sink };
+    let mut document = sample.document();
+    document["spec"]["standby"] = Value::Null;
+    document["spec"]["requirements"]["sites"] = json!([site.name]);
+    let file = old.path("mixed.json");
+    std::fs::write(&file, document.to_string())?;
+
+    old.run(&["--context", "s1", "apply", "-f", &file.display().to_string()])?;
+    serves_on(1).await?;
+
+    old.run(&["--context", "s1", "delete", "workload", name, "--yes"])?;
+    serves_on(0).await?;
+    println!("the earlier command line applied and deleted {name}, and the earlier agent started and stopped it");
+    Ok(())
+}
+
+fn set_timings(federation: &Federation, timings: &[&str]) -> Result<()> {
+    let set = ["--context", COORDINATOR, "timings", "set", "--yes"];
+    federation.cli.run(&[&set, timings].concat()).map(drop)
+}
+
+/// Returns the current placements.
+async fn placements(federation: &Federation, operator: &Operator) -> Result<All> {
+    Ok(Placements::follow(federation, 0, &operator.author).await?.all().clone())
+}
+
+/// Stops a site's daemon, and starts the binary of `release` on the same data. As in the manual, the next site follows
+/// when `verbund status` reaches all voters and lists no lost site.
+async fn restart(federation: &mut Federation, site: usize, release: &UserCli) -> Result<()> {
+    let (name, leads) = (federation.sites[site].name.clone(), federation.leader(site)? == site);
+
+    let began = Instant::now();
+    federation.sites[site].terminate()?;
+    let stopped = began.elapsed();
+    federation.sites[site].launch(release)?;
+    federation.sites[site].ready().await?;
+    let ready = began.elapsed();
+
+    let fine = || async {
+        let status = federation.status(site)?;
+        let lost = status["sites"].as_array().is_none_or(|sites| sites.iter().any(|site| !site["lost"].is_null()));
+        ensure!(!lost && status["quorum"]["reachable"] == SITES, "{status}");
+        Ok(status["version"].clone())
+    };
+    let what = format!("{name} reaching all sites");
+    let (version, _) = until_async(&what, BOUND, fine).await.with_context(|| federation.logs())?;
+    ensure!(version == release.json(&["version"])?["version"], "{name} runs another release: {version}");
+
+    let role = if leads { ", which led," } else { "" };
+    println!("{name}{role} stopped within {stopped:.1?} and was back after {ready:.1?}, with version {version}");
+    Ok(())
+}
+
+/// Checks that every member has every acknowledged write exactly once. Control: an invented write is reported as missing.
+async fn judge(federation: &Federation, author: &Author, history: &History) -> Result<()> {
+    let ((gap, began), writes) = (history.longest_gap(), history.writes.len());
+    println!("{writes} writes, {:.0}/s, {} of them once of unknown outcome", history.rate(), history.once_unknown());
+    println!("longest gap in writes: {gap:.1?}, {began:.0?} after the beginning");
+    check_members(federation, author, history).await?;
+    equal_heads(federation, author, history.last_version()).await?;
+    println!("no acknowledged write is missing at any site");
+
+    let mut invented = history.clone();
+    invented.writes.last_mut().context("no write")?.payload = Hash::default();
+    let missed = check_members(federation, author, &invented)
+        .await
+        .err()
+        .context("an invented write was not reported as missing")?;
+    let missed = format!("{missed:#}");
+    ensure!(missed.contains("applied at []"), "{missed}");
+    println!("control: an invented write is reported: {missed}");
+    Ok(())
+}
+
+fn update_agent(cli: &UserCli, cluster: &mut Cluster) -> Result<()> {
+    cluster.terminate()?;
+    cluster.launch(cli)
+}
+
+/// Replaces all agents of the earlier release. Simulated clusters end with their agents, so workloads restart.
+async fn update_agents(federation: &mut Federation, workloads: &[String]) -> Result<()> {
+    let cli = federation.cli.clone();
+    let mut clusters = federation.sites.iter_mut().flat_map(|site| &mut site.clusters);
+    clusters.try_for_each(|cluster| update_agent(&cli, cluster))?;
+    let serves = || async {
+        let serving = Serving::read(federation.sites.iter().flat_map(|site| &site.clusters))?;
+        let missing = workloads.iter().find(|name| serving.now(name).len() != 1);
+        ensure!(missing.is_none(), "{missing:?} does not serve");
+        Ok(())
+    };
+    let (_, took) = until_async("all workloads serving with the current agents", BOUND, serves).await?;
+    println!("with the current agents, all workloads serve again after {took:.1?}");
+    Ok(())
+}
+
+/// Control: a daemon stays away for a while. The workloads of its site must move.
+async fn stay_away(federation: &mut Federation, operator: &Operator, workloads: &[String]) -> Result<()> {
+    let before = placements(federation, operator).await?;
+    federation.sites[LAST].terminate()?;
+    let moved = || async {
+        let now = placements(federation, operator).await?;
+        expect_untouched(federation, &before, &now, workloads).err().context("no workload has moved")
+    };
+    let (noticed, took) = until_async("a workload being moved", BOUND, moved).await?;
+    println!("control: a site that stays away loses its workloads, seen after {took:.1?}: {noticed:#}");
+    federation.start(LAST).await?;
+    federation.returned(LAST).await.map(drop)
+}
