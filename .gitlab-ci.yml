@@ -26,3 +26,12 @@ advisories:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
     - make advisories
+
+# The tests that `make test` leaves out run on the same schedule, and for each release.
+long:
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_COMMIT_TAG
+  resource_group: check
+  timeout: 3h
+  script:
+    - make e2e WHAT=long

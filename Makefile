@@ -15,7 +15,7 @@ Try
   make testbed          start SITES=2 sites with real clusters (root); POSTGRES=1 adds CloudNativePG; make testbed-down stops them
 
 Test
-  make test             run the tests of all crates
+  make test             run the tests of all crates, except the longest
   make check            run what CI runs: format, lints, versions, dependencies, purity, tests, chaos, demo
   make e2e WHAT=...     run one of the long tests; without WHAT, list them
   make chaos            run federations under random faults, and check that they heal (root); RUNS='7 FILE' names seeds or schedules
@@ -41,6 +41,7 @@ endef
 # Each choice NAME is the target test-NAME.
 define e2e_choices
 Choose one with make e2e WHAT=...
+  long           the tests that make test leaves out, and the links in the code's documentation (root)
   data           a workload with PostgreSQL survives the loss of its site with all rows (root); RUNS=10 ONLY=backup TIMINGS=standard OPERATORS=oldest
   data-controls  release 0.3 loses rows in the cases of data that protect them (root)
   files          the manual's recipe for files, with a failover and the way back (root)
@@ -53,7 +54,7 @@ Choose one with make e2e WHAT=...
   tools          behind nginx and HAProxy, and with TLS scanners and certificate linters; PARTS=spire: with a SPIRE server
   packages       the package, the image, cargo install and the agent's chart outside this tree (root)
 endef
-e2e_names = data data-controls files fencing restarts update charts clients portal tools packages
+e2e_names = long data data-controls files fencing restarts update charts clients portal tools packages
 
 # Each choice NAME is the target bench-NAME.
 define bench_choices
@@ -204,6 +205,10 @@ test-packages: prerequisites kubernetes helm
 
 test: prerequisites kubernetes helm
 	@.ci/test
+
+test-long: prerequisites kubernetes helm
+	@.ci/test --ignored
+	RUSTDOCFLAGS="-D warnings" cargo doc --locked --workspace --no-deps --quiet
 
 # The saved schedules and the fixed seeds must take less than 8 minutes.
 chaos_runs = $(wildcard chaos-tests/chaos/schedules/*.json) 2 6
