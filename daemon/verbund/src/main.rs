@@ -1,10 +1,22 @@
-//! The binary of Verbund, with the daemon (`serve`) and the client commands. [`cmd`] carries out the commands.
+//! The binary of Verbund, with the daemon (`serve`) and the client commands. [`commands`] lists them all.
 
 mod app;
+mod audit;
 mod cli;
-mod cmd;
+#[cfg(test)]
+mod cmd {
+    mod manual_tests;
+}
+mod commands;
 mod errors;
+mod members;
 mod output;
+mod resources;
+mod run;
+mod services;
+mod site;
+mod status;
+mod workloads;
 
 use std::process::ExitCode;
 
@@ -13,7 +25,9 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_texts::{Lang, t};
 
-use crate::cli::{Cli, Command};
+use crate::cli::Cli;
+use crate::commands::{Cluster, Command};
+use crate::workloads::guard;
 
 /// With many clients, a daemon handles a fifth more writes with it than with the allocator of glibc.
 #[global_allocator]
@@ -22,20 +36,19 @@ static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 fn main() -> ExitCode {
     let arguments: Vec<_> = std::env::args_os().collect();
     // In a container, a copy of this program under another name is only the guard.
-    if let Some(rest) = cmd::called_as_guard(&arguments) {
+    if let Some(rest) = guard::called(&arguments) {
         return verbund_guard::cli::main(rest);
     }
+
     verbund_texts::init(Lang::choose(&arguments, |name| std::env::var(name).ok()));
     verbund_keys::ask_with(verbund_errors::question);
     verbund_errors::also(errors::of);
     // If a shell asks for completions, the program prints them and exits here.
-    clap_complete::CompleteEnv::with_factory(cli::command).complete();
+    clap_complete::CompleteEnv::with_factory(|| cli::with_old_names(cli::command())).complete();
+
     let mut command = cli::command();
-    let matches = command.try_get_matches_from_mut(&arguments).and_then(|matches| {
-        let defined = cli::as_defined(&command, &arguments, &matches);
-        defined.map_or(Ok(matches), |defined| command.try_get_matches_from_mut(defined))
-    });
-    let matches = match matches {
+    let arguments = cli::rewritten(&command, arguments);
+    let matches = match command.try_get_matches_from_mut(&arguments) {
         Ok(matches) => matches,
         Err(error) => return usage(&error, &arguments),
     };
@@ -48,11 +61,12 @@ fn main() -> ExitCode {
         Ok(cli) => cli,
         Err(error) => return usage(&error, &arguments),
     };
+
     let exit = match cli.command {
         // The guard is process 1 of a container. It forks and reaps processes, and must run without an async runtime.
-        Command::Guard(command) => cmd::guard(command),
+        Command::Guard(command) => guard::run(command),
         _ => runtime(&cli).and_then(|runtime| {
-            let exit = runtime.block_on(cmd::run(cli, &matches));
+            let exit = runtime.block_on(run::run(cli, &matches));
             // All data is stored by now. A snapshot or DNS lookup that still runs must not delay the exit.
             runtime.shutdown_background();
             exit.map(ExitCode::from)
@@ -67,7 +81,7 @@ fn main() -> ExitCode {
 /// Creates the async runtime. The daemon and the agent use all processors, other commands only one.
 fn runtime(cli: &Cli) -> Result<tokio::runtime::Runtime, Failure> {
     let mut builder = match cli.command {
-        Command::Serve(_) | Command::Agent(_) => tokio::runtime::Builder::new_multi_thread(),
+        Command::Serve(_) | Command::Cluster(Cluster::Agent(_)) => tokio::runtime::Builder::new_multi_thread(),
         _ => tokio::runtime::Builder::new_current_thread(),
     };
     builder.enable_all().build().map_err(Failure::internal)

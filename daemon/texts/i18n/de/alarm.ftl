@@ -1,7 +1,6 @@
 ### Alarme und der Befehl, der sie löscht.
 
 help-alarm = Alarme verwalten, die ein Knoten über Neustarts behält
-help-alarm-clear = Die Alarme dieses Knotens löschen, nachdem die Ursache geklärt ist: Verzweigungen, abweichende Verläufe, Knoten, die zwei Köpfe des Logs signiert haben. Auf der Maschine des Knotens als Benutzer des Daemons oder als root ausführen, ob der Daemon läuft oder nicht. Die Beweise bleiben auf der Platte des Knotens.
 alarms-none = Dieser Knoten hat keine Alarme, die zu löschen sind.
 alarms-before = Bevor eine Verzweigung gelöscht wird, den Knoten anhalten, dessen Verlauf falsch ist, und seine Platte und einen Export des Prüfprotokolls aufbewahren. Nimmt dieser Knoten weiter teil, kommt der Alarm wieder. Die Alarme an jedem der übrigen Knoten löschen.
 confirm-clear-alarms = Diese Alarme löschen, damit dieser Knoten wieder schreibt?

@@ -102,7 +102,6 @@ help-update-site = Land eines Standorts ändern
 help-update-workload = Andere Organisation für ein Fachverfahren vorschlagen, dessen Eigentümer ausgeschlossen wurde
 
 help-more = Optionen aller Befehle: verbund --help
-help_accept = Was verloren gehen darf; die Fehlermeldung nennt den Wert.
 help-accept-data-loss = data-loss: Das Fachverfahren darf letzte Schreibvorgänge verlieren, weil seine alte Kopie noch läuft oder seinem Standby Zeilen fehlen. Bei einer Bestellung: Ihre aufbewahrten Daten werden sofort gelöscht.
 help-accept-quorum-loss = quorum-loss: Fortfahren, obwohl der Verbund damit sein Quorum verliert.
 help-accept-empty-volumes = empty-volumes: Das Fachverfahren startet ohne den Inhalt seiner Volumes.
@@ -133,12 +132,12 @@ help-get_open = Nur offene Störungen auflisten.
 help-get_to-rotate = Nur Geheimnisse auflisten, die ein ausgeschlossenes Mitglied kennt. Endet mit 3, solange es welche gibt.
 help-delete_org = Organisation des Benutzers.
 help-delete_workload = Fachverfahren des Geheimnisses.
-help-relocate_back = Es auf den Cluster zurückverlegen, auf dem es vorher lief.
+help-move_back = Es auf den Cluster zurückverlegen, auf dem es vorher lief.
 help-plan_render = Manifeste der Fachverfahren in der Datei ausgeben und keinen Standort nach einem Plan fragen.
-help-recover-draw_dry-run = Jeden Standort fragen, wo sein Log endet, und zeigen, was eine Neugründung behält und verliert.
-help-recover-draw_report = Zeigen, was mit der letzten Neugründung verloren ging.
-help-recover-draw_data-dir = Mit --report: Datenverzeichnis eines gestoppten Knotens. Listet auch auf, was nur dieser Knoten hat.
-help-coordinator-appoint-object_site = Stattdessen die Unterschrift dieses Standorts zurückziehen, als sein Betreiber.
+help-federation-recover_dry-run = Jeden Standort fragen, wo sein Log endet, und zeigen, was eine Neugründung behält und verliert.
+help-federation-recover_report = Zeigen, was mit der letzten Neugründung verloren ging.
+help-federation-recover_data-dir = Mit --report: Datenverzeichnis eines gestoppten Knotens. Listet auch auf, was nur dieser Knoten hat.
+help-reject-appointment_site = Stattdessen die Unterschrift dieses Standorts zurückziehen, als sein Betreiber.
 
 decide-none = Es gibt keine offene Entscheidung mit dem Namen { $name }.
 decide-none-remedy = Offene Entscheidungen auflisten: verbund status

@@ -66,9 +66,9 @@ network-database = Replikation der Datenbank von { $workload }, zwischen Cluster
 
 about-cluster-addresses = Adressen des Clusters { $cluster } setzen
 words-network-address = { $got } hat nicht die Form NETZ=IP wie internet=192.0.2.1. Die Netze sind { $all }
-help-cluster-update = Die Adressen setzen, zu denen die DNS-Namen der Fachverfahren auf einem Cluster führen
-help-cluster-update_name = Name des Clusters.
-help-cluster-update_address = IP-Adresse seines Ingress in einem Netz; mehrfach möglich. Ersetzt alle seine Adressen.
+help-update-cluster = Die Adressen setzen, zu denen die DNS-Namen der Fachverfahren auf einem Cluster führen
+help-update-cluster_name = Name des Clusters.
+help-update-cluster_address = IP-Adresse seines Ingress in einem Netz; mehrfach möglich. Ersetzt alle seine Adressen.
 clear-standby = Das löscht die Datenbank von { $workload } an seinem Standby { $cluster } endgültig, wenn sie der aktiven nicht folgen kann.
 network-names = DNS-Namen der Fachverfahren
 network-names-from = DNS-Resolver

@@ -15,7 +15,6 @@ node-answers-remedy = Um ihn trotzdem zu entfernen, --accept running-node angebe
 node-silent-briefly = Knoten { $node } des Standorts { $site } antwortet erst seit Kurzem nicht mehr (zuletzt gesehen: { $heard })
 node-silent-briefly-remedy = Denselben Befehl in { $seconds } s wiederholen, falls der Knoten bis dahin nicht zurück ist.
 confirm-replace-voter-of = Den Knoten { $node } des Standorts { $site } (zuletzt gesehen: { $heard }) endgültig entfernen, damit ein anderer an seiner Stelle stimmt?
-help-node-replace-voter_accept-running-node = Den Knoten ersetzen, obwohl er noch antwortet.
 site-passphrase-shared = keine Konfiguration setzt passphraseSource, darum verwenden die Schlüssel des Standorts die Passphrase aus { $source } (VERBUND_PASSPHRASE_SOURCE). Diese Passphrase öffnet auch die Schlüssel von Benutzern. Soll der Standort eine eigene haben, passphraseSource in der Konfiguration setzen und seine Schlüssel neu erzeugen, bevor sie zu einem Verbund gehören.
 words-enrolment-waits = { $dir } enthält eine Aufnahmeanfrage, die auf Zustimmung wartet. Denselben Befehl „verbund join …“ noch einmal ausführen, um die Antwort abzuholen
 words-store-lost = in { $dir } fehlt das Log des Knotens { $node }. Ohne sein Log weiß der Knoten nicht, was er bestätigt hat, und darf nicht abstimmen. Ihn entfernen (verbund delete node { $node }) und einen neuen hinzufügen (verbund node add { $site } --data-dir NEUES-VERZEICHNIS --ca-dir { $dir } --config DATEI)

@@ -6,7 +6,7 @@ help-keys-revoke_serials = Seriennummern in hexadezimalen Ziffern, mit oder ohne
 help-keys-revoke_key = Stattdessen alle Zertifikate dieses Schlüssels sperren, auch Lesezertifikate eines registrierten Schlüssels. Die ersten Stellen der Kennung genügen.
 help-keys-revoke_reason = Grund nach RFC 5280: unspecified, key-compromise, affiliation-changed, superseded, cessation-of-operation oder privilege-withdrawn.
 help-found_pki-url = Adresse, unter der alle die Sperrlisten und CA-Zertifikate des Standorts erreichen (listen.pki), etwa http://pki.standort.example:7104. Jedes ab jetzt ausgestellte Zertifikat enthält sie.
-help-init_pki-url = Adresse, unter der alle die Sperrlisten und CA-Zertifikate des Standorts erreichen (listen.pki), etwa http://pki.standort.example:7104. Jedes ab jetzt ausgestellte Zertifikat enthält sie.
+help-keys-init_pki-url = Adresse, unter der alle die Sperrlisten und CA-Zertifikate des Standorts erreichen (listen.pki), etwa http://pki.standort.example:7104. Jedes ab jetzt ausgestellte Zertifikat enthält sie.
 keys-column-serial = Seriennummer
 keys-column-state = Zustand
 keys-column-until = Gültig bis
@@ -74,13 +74,12 @@ confirm-revoke-ca = Die CA { $key } endgültig entfernen? { $count ->
 
 ### Zeremonien vor Zeugen.
 
-help-ceremony = Ablauf und Protokoll einer Schlüsselzeremonie schreiben, als Markdown zum Drucken. Verwendet keine Schlüssel.
-help-ceremony_kind = Art der Zeremonie: root (eine Wurzel erzeugen, die ohne Netz aufbewahrt wird), ca (sie eine neue ausstellende CA signieren lassen) oder next-root (die Wurzel ersetzen).
-help-ceremony_site = Name des Standorts.
-help-ceremony_federation = Name des Verbunds.
-help-ceremony_pki-url = Adresse der Sperrlisten und CA-Zertifikate, wie bei „verbund keys init“.
-help-ceremony_witness = Name einer Zeugin oder eines Zeugen; mehrfach möglich (Vorgabe: zwei leere Zeilen).
-help-ceremony_out = Datei, die geschrieben wird; sie darf nicht existieren (Vorgabe: Standardausgabe).
+help-keys-ceremony_kind = Art der Zeremonie: root (eine Wurzel erzeugen, die ohne Netz aufbewahrt wird), ca (sie eine neue ausstellende CA signieren lassen) oder next-root (die Wurzel ersetzen).
+help-keys-ceremony_site = Name des Standorts.
+help-keys-ceremony_federation = Name des Verbunds.
+help-keys-ceremony_pki-url = Adresse der Sperrlisten und CA-Zertifikate, wie bei „verbund keys init“.
+help-keys-ceremony_witness = Name einer Zeugin oder eines Zeugen; mehrfach möglich (Vorgabe: zwei leere Zeilen).
+help-keys-ceremony_out = Datei, die geschrieben wird; sie darf nicht existieren (Vorgabe: Standardausgabe).
 ceremony-written = Ablauf und Protokoll sind in { $path }.
 ceremony-witness = Zeuge
 help-keys-rotate-sealing = Den Versiegelungsschlüssel Ihres Standorts ersetzen. Der alte Schlüssel öffnet weiterhin, was für ihn versiegelt wurde, bis Sie dies mit --forget ausführen.

@@ -5,9 +5,8 @@ help-keys-rotate-root_step = Schritt: status (die Wurzeln zeigen), prepare (die 
 help-keys-rotate-root_out = Datei für die Koordinatoren; sie darf nicht existieren.
 help-keys-rotate-root_valid = Wie lange die neue Wurzel gültig ist, etwa 1825d; höchstens sechs Jahre.
 help-keys-rotate-root_custody = Den neuen Schlüssel in diesem Token erzeugen: pkcs11:token=…?module-path=… (Vorgabe: dort, wo der bisherige ist).
-help-site-replace-root = Einen neuen Vertrauensanker für einen Standort vorschlagen: seine neue Wurzel oder, wenn die PKI einer Behörde seine CA ausgestellt hat, seine neue CA
-help-site-replace-root_file = Datei des Standorts, die „verbund keys rotate root prepare“ geschrieben hat.
-help-site-replace-root_fingerprint = Fingerabdruck des neuen Vertrauensankers, wie ihn der Standort am Telefon vorliest; mindestens die ersten 16 Ziffern.
+help-federation-replace-root_file = Datei des Standorts, die „verbund keys rotate root prepare“ geschrieben hat.
+help-federation-replace-root_fingerprint = Fingerabdruck des neuen Vertrauensankers, wie ihn der Standort am Telefon vorliest; mindestens die ersten 16 Ziffern.
 root-present = gültig
 root-next = neu
 root-leaving = wird ersetzt

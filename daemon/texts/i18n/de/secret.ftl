@@ -98,12 +98,11 @@ finding-no-details = der Befund { $name } hat keine Einzelheiten, nur eine Zusam
 finding-no-text = die Einzelheiten sind kein Text; mit „> DATEI“ in eine Datei schreiben
 
 help-finding = Befunde verwalten: Schwachstellen an Standorten. Alle können die Zusammenfassung lesen; nur gewählte Standorte können die Einzelheiten öffnen.
-help-finding-report = Einen Befund über Ihren Standort melden
-help-finding-report_name = Name des Befunds.
-help-finding-report_site = Standort, um den es geht. Er kann die Einzelheiten öffnen.
-help-finding-report_summary = Zusammenfassung, die jedes Mitglied lesen kann.
-help-finding-report_details = Datei mit Einzelheiten; - ist die Standardeingabe. Sie werden auf diesem Rechner versiegelt.
-help-finding-report_to = Weiterer Standort, der die Einzelheiten öffnen kann; mehrfach möglich.
+help-create-finding_name = Name des Befunds.
+help-create-finding_site = Standort, um den es geht. Er kann die Einzelheiten öffnen.
+help-create-finding_summary = Zusammenfassung, die jedes Mitglied lesen kann.
+help-create-finding_details = Datei mit Einzelheiten; - ist die Standardeingabe. Sie werden auf diesem Rechner versiegelt.
+help-create-finding_to = Weiterer Standort, der die Einzelheiten öffnen kann; mehrfach möglich.
 help-finding-list = Befunde auflisten
 help-finding-show = Einen Befund zeigen, und die Standorte, die seine Einzelheiten öffnen können
 help-finding-show_name = Name des Befunds.

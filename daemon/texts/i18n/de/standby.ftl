@@ -1,7 +1,7 @@
 ### Was einem Failover fehlen würde.
 
-help-workload-standby = Zeigen, was einem Failover eines Fachverfahrens fehlen würde. Exit-Code 4: eine Lücke, die Zeit kostet; 3: ein Failover würde Daten verlieren.
-help-workload-standby_name = Name des Fachverfahrens.
+help-describe-standby = Zeigen, was einem Failover eines Fachverfahrens fehlen würde. Exit-Code 4: eine Lücke, die Zeit kostet; 3: ein Failover würde Daten verlieren.
+help-describe-standby_name = Name des Fachverfahrens.
 
 standby-headline = { $runs } Standby: { $standby }, { $verdict }.
 standby-headline-none = keiner

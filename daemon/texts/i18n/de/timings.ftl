@@ -6,7 +6,7 @@ timings-own = keines (eigene Werte)
 timings-lease-shorter = Die Lease wird kürzer. Ein Fachverfahren mit der Stufe guard stoppt, wenn sein stopBudget nicht mehr in die Lease passt. Prüfen Sie diese Budgets vorher.
 timings-lease-ends-first = Die Lease endet, bevor ein stummer Standort als ausgefallen gilt. Exklusive Fachverfahren stoppen also bei Unterbrechungen, die kein anderes Fachverfahren verschieben. Um das zu vermeiden, erhöhen Sie --lease.
 help-found_timings = Profil der Zeiten: standard (eine Pause von 6 s verschiebt nichts) oder quick (ein Standort gilt nach 2 s als ausgefallen) (Vorgabe: standard).
-help-timings-set_profile = Die Zeiten eines Profils übernehmen: standard oder quick. Andere Optionen haben Vorrang.
+help-federation-set-timings_profile = Die Zeiten eines Profils übernehmen: standard oder quick. Andere Optionen haben Vorrang.
 upgrade-format-7 = Betreiber können ankündigen, dass ein Knoten bis zu 30 Minuten abwesend ist. Abrechnungen weisen nicht gemessene Zeit aus. DNS-Zonen können ACME-Aliase haben, und Schlüssel mit „_“ im Namen. Die Zeiten bleiben, wie sie sind.
 
 kind-absences = Abwesenheiten von Knoten
@@ -14,7 +14,6 @@ help-node-away = Die Abwesenheit eines Knotens Ihres Standorts ankündigen, dami
 help-node-away_node = Kennung des Knotens, etwa 0.3.
 help-node-away_for = Wie lange der Knoten höchstens abwesend ist, etwa 20m. Die Grenze ist 30m.
 help-node-away_dry-run = Nur zeigen, was stoppen würde. Prüft weder Ihre Rolle noch, wie lange der Standort zuvor abwesend war.
-help-node-away_accept-quorum-loss = Die Abwesenheit ankündigen, obwohl damit das Quorum verloren geht.
 help-node-back = Die Abwesenheit eines Knotens beenden. Läuft er noch nicht, ziehen seine Fachverfahren um
 help-node-back_node = Kennung des Knotens, etwa 0.3.
 about-node-away = ankündigen, dass Knoten { $node } bis { $until } abwesend ist

@@ -13,7 +13,6 @@ upgrade-possible = Jeder Knoten unterstützt das Log-Format { $format }; in Gebr
 upgrade-silent = antwortet nicht
 help-upgrade = Einschalten, was eine neue Version am Log ändert, nachdem alle Daemons aktualisiert sind.
 help-upgrade-plan = Zeigen, welche Formate jeder Knoten kennt und was eine Zustimmung einschalten würde.
-help-upgrade-apply = Den anderen Koordinatoren vorschlagen, die Formate einzuschalten, die jeder Knoten kennt.
 status-upgrade = Neues Log-Format
 upgrade-more = Spätere Formate, bis { $newest }, sind nicht dabei. Diesen Befehl danach noch einmal ausführen.
 upgrade-format-2 = Das Prüfprotokoll hält die Art einer Ablehnung fest, nicht mehr ihren Wortlaut.

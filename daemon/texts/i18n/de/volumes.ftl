@@ -41,8 +41,5 @@ data-removing = wird gelöscht
 data-silent = Ob auf { $clusters } Daten sind, lässt sich gerade nicht prüfen.
 data-unknown = Es lässt sich nicht prüfen, auf welchen Clustern Daten sind: { $reason }
 
-help-workload-clear = Die Volumes und den Namespace löschen, die eine umgezogene Kopie auf einem Cluster hinterlassen hat
-help-workload-clear_name = Name des Fachverfahrens.
-help-workload-clear_cluster = Name des Clusters.
-help_start-empty = Zustimmen, dass das Fachverfahren auf dem neuen Cluster mit leeren Volumes startet.
-help-apply_start-empty = Zustimmen, dass ein Fachverfahren, das umzieht, auf dem neuen Cluster mit leeren Volumes startet.
+help-delete-data_name = Name des Fachverfahrens.
+help-delete-data_cluster = Name des Clusters.

@@ -1,7 +1,6 @@
 ### Alarms, and the command that clears them.
 
 help-alarm = Manage the alarms that a node keeps across restarts
-help-alarm-clear = Clear this node's alarms, after you have found the cause: forks, differing histories, nodes that signed two log heads. Run it on the node's machine as the daemon's user or as root, whether the daemon runs or not. The evidence stays on the node's disk.
 alarms-none = This node has no alarms to clear.
 alarms-before = Before you clear a fork, stop the node whose history is wrong, and keep its disk and an export of the audit log. If that node still takes part, the alarm returns. Clear the alarms at each of the other nodes.
 confirm-clear-alarms = Clear these alarms, so that this node writes again?

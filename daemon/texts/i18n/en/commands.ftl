@@ -102,7 +102,6 @@ help-update-site = Change the Land of a site
 help-update-workload = Propose another organisation for a workload whose owner was excluded
 
 help-more = Options of every command: verbund --help
-help_accept = What may be lost; the error names the value.
 help-accept-data-loss = data-loss: the workload may lose recent writes, because its old copy still runs or its standby lacks rows. For an order: its retained data is deleted now.
 help-accept-quorum-loss = quorum-loss: continue although the federation loses its quorum.
 help-accept-empty-volumes = empty-volumes: the workload starts without the content of its volumes.
@@ -133,12 +132,12 @@ help-get_open = List only open incidents.
 help-get_to-rotate = List only secrets that an excluded member knows. Exits with 3 while there are any.
 help-delete_org = Organisation of the user.
 help-delete_workload = Workload of the secret.
-help-relocate_back = Move it back to the cluster where it ran before.
+help-move_back = Move it back to the cluster where it ran before.
 help-plan_render = Print the manifests of the workloads in the file, and ask no site for a plan.
-help-recover-draw_dry-run = Ask every site where its log ends, and show what a recovery would keep and lose.
-help-recover-draw_report = Show what the last recovery lost.
-help-recover-draw_data-dir = With --report: data directory of a stopped node. Also lists what only this node has.
-help-coordinator-appoint-object_site = Withdraw the signature of this site instead, as its operator.
+help-federation-recover_dry-run = Ask every site where its log ends, and show what a recovery would keep and lose.
+help-federation-recover_report = Show what the last recovery lost.
+help-federation-recover_data-dir = With --report: data directory of a stopped node. Also lists what only this node has.
+help-reject-appointment_site = Withdraw the signature of this site instead, as its operator.
 
 decide-none = There is no open decision with the name { $name }.
 decide-none-remedy = List what waits: verbund status

@@ -66,9 +66,9 @@ network-database = replication of the database of { $workload }, between cluster
 
 about-cluster-addresses = set the addresses of the cluster { $cluster }
 words-network-address = { $got } is not NETWORK=IP, such as internet=192.0.2.1. The networks are { $all }
-help-cluster-update = Set the addresses to which the DNS names of workloads on a cluster lead
-help-cluster-update_name = Name of the cluster.
-help-cluster-update_address = IP address of its ingress in a network; can be repeated. Replaces all its addresses.
+help-update-cluster = Set the addresses to which the DNS names of workloads on a cluster lead
+help-update-cluster_name = Name of the cluster.
+help-update-cluster_address = IP address of its ingress in a network; can be repeated. Replaces all its addresses.
 clear-standby = This permanently deletes the database of { $workload } at its standby { $cluster }, if it cannot follow the active one.
 network-names = DNS names of workloads
 network-names-from = DNS resolvers

@@ -15,7 +15,6 @@ node-answers-remedy = To remove it anyway, add --accept running-node. It can nev
 node-silent-briefly = node { $node } of the site { $site } stopped answering only a moment ago (last seen: { $heard })
 node-silent-briefly-remedy = Run the same command again in { $seconds } s, unless the node has returned by then.
 confirm-replace-voter-of = Remove node { $node } of the site { $site } (last seen: { $heard }) permanently, so that another node votes in its place?
-help-node-replace-voter_accept-running-node = Replace the node although it still answers.
 site-passphrase-shared = no configuration sets passphraseSource, so the site's keys use the passphrase from { $source } (VERBUND_PASSPHRASE_SOURCE). This passphrase also opens users' keys. To give the site its own passphrase, set passphraseSource in the configuration and create the site's keys again, before they belong to a federation.
 words-enrolment-waits = { $dir } contains a request for admission that waits for approval. Run the same "verbund join …" again to fetch the answer
 words-store-lost = the log of node { $node } is missing in { $dir }. Without it, the node does not know what it has confirmed, and must not vote. Remove the node (verbund delete node { $node }), and add a new one (verbund node add { $site } --data-dir NEW-DIR --ca-dir { $dir } --config FILE)

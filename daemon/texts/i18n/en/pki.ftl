@@ -6,7 +6,7 @@ help-keys-revoke_serials = Serial numbers in hexadecimal digits, with or without
 help-keys-revoke_key = Revoke all certificates of this key instead, including read certificates of a registered key. The first digits of the key's id are enough.
 help-keys-revoke_reason = Reason as in RFC 5280: unspecified, key-compromise, affiliation-changed, superseded, cessation-of-operation or privilege-withdrawn.
 help-found_pki-url = Address where everybody can reach the site's revocation lists and CA certificates (listen.pki), such as http://pki.site.example:7104. Every certificate issued from now on contains it.
-help-init_pki-url = Address where everybody can reach the site's revocation lists and CA certificates (listen.pki), such as http://pki.site.example:7104. Every certificate issued from now on contains it.
+help-keys-init_pki-url = Address where everybody can reach the site's revocation lists and CA certificates (listen.pki), such as http://pki.site.example:7104. Every certificate issued from now on contains it.
 keys-column-serial = Serial number
 keys-column-state = State
 keys-column-until = Valid until
@@ -74,13 +74,12 @@ confirm-revoke-ca = Remove the CA { $key } permanently? { $count ->
 
 ### Ceremonies before witnesses.
 
-help-ceremony = Write the script and the minutes of a key ceremony, as Markdown to print. Uses no keys.
-help-ceremony_kind = Kind of ceremony: root (create a root that is kept offline), ca (have it sign a new issuing CA) or next-root (replace the root).
-help-ceremony_site = Name of the site.
-help-ceremony_federation = Name of the federation.
-help-ceremony_pki-url = Address of the revocation lists and CA certificates, as for "verbund keys init".
-help-ceremony_witness = Name of a witness; can be repeated (default: two empty lines).
-help-ceremony_out = File to write; it must not exist (default: standard output).
+help-keys-ceremony_kind = Kind of ceremony: root (create a root that is kept offline), ca (have it sign a new issuing CA) or next-root (replace the root).
+help-keys-ceremony_site = Name of the site.
+help-keys-ceremony_federation = Name of the federation.
+help-keys-ceremony_pki-url = Address of the revocation lists and CA certificates, as for "verbund keys init".
+help-keys-ceremony_witness = Name of a witness; can be repeated (default: two empty lines).
+help-keys-ceremony_out = File to write; it must not exist (default: standard output).
 ceremony-written = The script and the minutes are in { $path }.
 ceremony-witness = Witness
 help-keys-rotate-sealing = Replace the sealing key of your site. The old key still opens what was sealed for it, until you run this with --forget.

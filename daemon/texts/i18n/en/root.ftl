@@ -5,9 +5,8 @@ help-keys-rotate-root_step = Step: status (show the roots), prepare (create the 
 help-keys-rotate-root_out = File for the coordinators; it must not exist.
 help-keys-rotate-root_valid = How long the new root is valid, such as 1825d; at most six years.
 help-keys-rotate-root_custody = Create the new key in this token: pkcs11:token=…?module-path=… (default: where the current key is).
-help-site-replace-root = Propose a new trust anchor for a site: its new root or, if an authority's PKI issued its CA, its new CA
-help-site-replace-root_file = File from the site, which "verbund keys rotate root prepare" wrote.
-help-site-replace-root_fingerprint = Fingerprint of the new trust anchor, as the site reads it out by telephone; at least the first 16 digits.
+help-federation-replace-root_file = File from the site, which "verbund keys rotate root prepare" wrote.
+help-federation-replace-root_fingerprint = Fingerprint of the new trust anchor, as the site reads it out by telephone; at least the first 16 digits.
 root-present = valid
 root-next = new
 root-leaving = being replaced

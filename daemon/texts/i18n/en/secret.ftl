@@ -98,12 +98,11 @@ finding-no-details = the finding { $name } has no details, only a summary
 finding-no-text = the details are not text; write them to a file with "> FILE"
 
 help-finding = Manage findings: weaknesses at sites. Everybody can read the summary; only chosen sites can open the details.
-help-finding-report = Report a finding about your site
-help-finding-report_name = Name of the finding.
-help-finding-report_site = Site that the finding is about. It can open the details.
-help-finding-report_summary = Summary, which every member can read.
-help-finding-report_details = File with details; - is standard input. They are sealed on this machine.
-help-finding-report_to = Another site that can open the details; can be repeated.
+help-create-finding_name = Name of the finding.
+help-create-finding_site = Site that the finding is about. It can open the details.
+help-create-finding_summary = Summary, which every member can read.
+help-create-finding_details = File with details; - is standard input. They are sealed on this machine.
+help-create-finding_to = Another site that can open the details; can be repeated.
 help-finding-list = List findings
 help-finding-show = Show a finding and the sites that can open its details
 help-finding-show_name = Name of the finding.

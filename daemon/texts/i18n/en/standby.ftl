@@ -1,7 +1,7 @@
 ### What a failover would lack.
 
-help-workload-standby = Show what a failover of a workload would lack. Exit code 4: a gap that costs time; 3: a failover would lose data.
-help-workload-standby_name = Name of the workload.
+help-describe-standby = Show what a failover of a workload would lack. Exit code 4: a gap that costs time; 3: a failover would lose data.
+help-describe-standby_name = Name of the workload.
 
 standby-headline = { $runs } Standby: { $standby }, { $verdict }.
 standby-headline-none = none

@@ -6,7 +6,7 @@ timings-own = none (custom values)
 timings-lease-shorter = The lease becomes shorter. A workload with the fence level guard stops if its stopBudget no longer fits into the lease. Check these budgets first.
 timings-lease-ends-first = The lease ends before a silent site counts as lost. So exclusive workloads stop during interruptions that move no other workload. To avoid that, raise --lease.
 help-found_timings = Profile of timings: standard (a pause of 6 s moves nothing), or quick (a site is lost after 2 s) (default: standard).
-help-timings-set_profile = Use the durations of a profile: standard or quick. Other options override them.
+help-federation-set-timings_profile = Use the durations of a profile: standard or quick. Other options override them.
 upgrade-format-7 = Operators can announce that a node is away for up to 30 minutes. Statements list time that was not measured. DNS zones can have ACME aliases, and keys with "_" in their name. The timings stay as they are.
 
 kind-absences = Absences of nodes
@@ -14,7 +14,6 @@ help-node-away = Announce that a node of your site is away, so that a reboot mov
 help-node-away_node = Id of the node, such as 0.3.
 help-node-away_for = How long the node is away at most, such as 20m. The limit is 30m.
 help-node-away_dry-run = Only show what would stop. Does not check your role, or how long the site was away before.
-help-node-away_accept-quorum-loss = Announce the absence although the quorum is lost with it.
 help-node-back = End the absence of a node. If the node is still down, its workloads fail over
 help-node-back_node = Id of the node, such as 0.3.
 about-node-away = announcing that node { $node } is away until { $until }

@@ -13,7 +13,6 @@ upgrade-possible = Every node supports log format { $format }; { $before } is in
 upgrade-silent = does not answer
 help-upgrade = Switch on what a new release changes in the log, after all daemons were updated.
 help-upgrade-plan = Show which formats each node knows, and what one approval would switch on.
-help-upgrade-apply = Propose to the other coordinators to switch on the formats that every node knows.
 status-upgrade = New log format
 upgrade-more = Later formats, up to { $newest }, are not included. Run this command again afterwards.
 upgrade-format-2 = The audit log keeps the kind of a refusal instead of its wording.

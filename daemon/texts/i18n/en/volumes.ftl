@@ -40,8 +40,5 @@ data-removing = being deleted
 data-silent = Cannot check whether there is data on { $clusters }.
 data-unknown = Cannot check which clusters hold data: { $reason }
 
-help-workload-clear = Delete the volumes and the namespace that a copy left on a cluster when it moved away
-help-workload-clear_name = Name of the workload.
-help-workload-clear_cluster = Name of the cluster.
-help_start-empty = Accept that the workload starts with empty volumes on the new cluster.
-help-apply_start-empty = Accept that a workload that moves starts with empty volumes on the new cluster.
+help-delete-data_name = Name of the workload.
+help-delete-data_cluster = Name of the cluster.

@@ -5,8 +5,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use super::AgentRun;
 use super::manifest_tests::parsed;
+use crate::workloads::agent::ClusterAgent;
 
 const CHART: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/chart");
 const MANIFESTS: [&str; 3] = [
@@ -41,7 +41,7 @@ fn pod(objects: &Objects, agent: &str) -> Value {
 }
 
 /// Parses the agent's options, with `addresses` in place of the variables that Kubernetes fills in.
-fn options(pod: &Value, addresses: [&str; 2]) -> AgentRun {
+fn options(pod: &Value, addresses: [&str; 2]) -> ClusterAgent {
     let arguments = pod["containers"][0]["args"].as_array().unwrap().iter().map(|one| {
         let variables = ["$(VERBUND_AGENT_SERVICE_HOST)", "$(VERBUND_AGENT_2_SERVICE_HOST)"];
         let filled = |text: String, (variable, address): (&str, &str)| text.replace(variable, address);

@@ -3,8 +3,6 @@
 //! - `help-get` describes `verbund get`, and `help-get_sort-by` its option `--sort-by`.
 //! - `help_output` describes an option of every command.
 //! - `config-field-…` describe the flags of `serve`.
-//!
-//! Renamed commands have the texts of their original name: `help-site-approve` describes `verbund approve site`.
 
 use clap::{Arg, ArgAction, Command, CommandFactory as _};
 use verbund_config::FIELDS;
@@ -12,14 +10,14 @@ use verbund_model::resource::LAENDER;
 use verbund_texts::t;
 
 use super::Cli;
-use super::grammar::{self, ACCEPT};
 use super::groups::grouped;
+use super::options::{ACCEPT, with_short_options};
 use super::values::{deletable, org_roles, user_roles};
 
 /// Returns the command line with its texts.
 #[must_use]
 pub fn command() -> Command {
-    let root = grammar::arranged(with_settings(Cli::command()));
+    let root = with_short_options(with_settings(Cli::command()));
     let mut root = grouped(localise(root, "")).after_help(t!("help-after"));
     root.build();
     let root = with_usage(root).mut_subcommands(with_own_options);
@@ -68,7 +66,7 @@ fn with_settings(mut root: Command) -> Command {
     };
     let flags = || flags().filter(|flag| flag.get_long() != Some("passphrase-source"));
     root = root.mut_subcommand("serve", |serve| serve.args(flags()));
-    for (parent, child) in [("config", "check"), ("config", "show"), ("network", "matrix"), ("network", "check")] {
+    for (parent, child) in [("check", "config"), ("check", "network"), ("node", "config"), ("node", "firewall-rules")] {
         root = root.mut_subcommand(parent, |p| p.mut_subcommand(child, |c| c.args(flags())));
     }
     root
@@ -76,21 +74,16 @@ fn with_settings(mut root: Command) -> Command {
 
 /// Returns the id of a command's text.
 pub(super) fn command_id(words: &str) -> String {
-    let named = |words: &str| format!("help-{}", words.replace(' ', "-"));
-    match words {
-        "" => "help".to_owned(),
-        _ if verbund_texts::exists(&named(words)) => named(words),
-        _ => named(grammar::defined_as(words)),
-    }
+    if words.is_empty() { "help".to_owned() } else { format!("help-{}", words.replace(' ', "-")) }
 }
 
 fn localise(command: Command, words: &str) -> Command {
-    let about = verbund_texts::text(&command_id(words), &[]);
+    let id = command_id(words);
+    let about = verbund_texts::text(&id, &[]);
     // Lists of commands show the first sentence.
     let (short, is_long) = about.split_once(". ").map_or((about.as_str(), false), |(first, _)| (first, true));
-    // Options have the texts of the command that defines them.
-    let id = if words.is_empty() { "help".to_owned() } else { command_id(grammar::defined_as(words)) };
     let command = if is_long { command.long_about(about.clone()) } else { command };
+
     let mut position = 0;
     let command = command
         .about(short.to_owned())
@@ -119,6 +112,7 @@ fn localise(command: Command, words: &str) -> Command {
     } else {
         command
     };
+
     command.mut_subcommands(|child| {
         let words = format!("{words} {}", child.get_name());
         localise(child, words.trim_start())
@@ -205,7 +199,6 @@ const GLOBAL: &[&str] = &[
     "passphrase-source",
     "yes",
     "recursive",
-    "start-empty",
     "config",
     "data-dir",
     "watch",

@@ -5,7 +5,9 @@ use serde_json::Value;
 use verbund_agent::Enrolment;
 use verbund_keys::{KdfParameters, Passphrase, PassphraseSource};
 
-use super::{AgentCommand, AgentRun, Cli, Command, command};
+use super::{Cli, command, rewritten};
+use crate::commands::{Cluster, Command};
+use crate::workloads::agent::ClusterAgent;
 
 const MANIFEST: &str = include_str!("../../../../deploy/kubernetes/agent.yaml");
 const RIGHTS: &str = include_str!("../../../../deploy/kubernetes/rbac.yaml");
@@ -36,11 +38,12 @@ fn named<'v>(list: &'v Value, key: &str, name: &str) -> &'v Value {
     found.unwrap_or_else(|| panic!("{name} is not in {list}"))
 }
 
-pub(super) fn parsed(args: &[String]) -> AgentRun {
+pub(super) fn parsed(args: &[String]) -> ClusterAgent {
     let line = std::iter::once("verbund").chain(args.iter().map(String::as_str));
+    let line = rewritten(&command(), line.map(Into::into).collect());
     let matches = command().try_get_matches_from(line).unwrap_or_else(|error| panic!("{error}"));
     match Cli::from_arg_matches(&matches).unwrap().command {
-        Command::Agent(AgentCommand::Run(run)) => *run,
+        Command::Cluster(Cluster::Agent(run)) => *run,
         _ => panic!("{args:?} does not run an agent"),
     }
 }
@@ -103,7 +106,8 @@ fn agent_options_are_valid() {
     // The parser does reject unknown options.
     let mut wrong = arguments();
     wrong.push("--config=/etc/verbund/agent.toml".to_owned());
-    assert!(command().try_get_matches_from(std::iter::once("verbund".to_owned()).chain(wrong)).is_err());
+    let wrong = std::iter::once("verbund".to_owned()).chain(wrong).map(Into::into).collect();
+    assert!(command().try_get_matches_from(rewritten(&command(), wrong)).is_err());
 }
 
 #[test]

@@ -2,13 +2,12 @@
 
 use clap::Command;
 
-use super::grammar::defined_as;
 use super::localise::{argument_id, command_id};
 use super::*;
 
 fn walk(command: &Command, words: &str, visit: &mut impl FnMut(&str)) {
-    visit(&command_id(words));
-    let id = command_id(defined_as(words));
+    let id = command_id(words);
+    visit(&id);
     for argument in command.get_arguments().filter(|a| !["help", "version", "accept"].contains(&a.get_id().as_str())) {
         visit(&argument_id(argument, &id));
     }
@@ -44,20 +43,20 @@ fn common_options_can_have_their_own_help() {
         help.contains(&verbund_texts::text("help-node-add_data-dir", &[])) && !help.contains("/var/lib/verbund"),
         "{help}"
     );
-    let help = root.find_subcommand_mut("init").unwrap().render_help().to_string();
+    let help = root.find_subcommand_mut("keys").unwrap().find_subcommand_mut("init").unwrap().render_help().to_string();
     assert!(help.contains("/var/lib/verbund"), "{help}");
 }
 
 #[test]
 fn help_is_in_the_language_of_the_process() {
     let help = command()
-        .find_subcommand_mut("site")
-        .unwrap()
         .find_subcommand_mut("approve")
+        .unwrap()
+        .find_subcommand_mut("site")
         .unwrap()
         .render_help()
         .to_string();
-    assert!(help.contains("--fingerprint") && help.contains(&verbund_texts::text("help-site-approve", &[])), "{help}");
+    assert!(help.contains("--fingerprint") && help.contains(&verbund_texts::text("help-approve-site", &[])), "{help}");
     assert!(!help.contains("Print help\n"), "{help}");
 }
 

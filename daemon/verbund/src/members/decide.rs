@@ -1,0 +1,278 @@
+//! `verbund approve`, `reject` and `submit`: find out what kind of thing a name belongs to, and run the command for
+//! it.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, read_argument};
+use verbund_identity::{AppointmentFile, Directive};
+use verbund_model::catalogue::OrderName;
+use verbund_model::resource::{Admission, Proposal};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{EvidenceName, ExceptionName, Hash, SiteName};
+use verbund_operations::documents::duration::Span;
+use verbund_operations::documents::prefix::HashPrefix;
+use verbund_operations::members::admission;
+use verbund_operations::members::directive::drafted;
+use verbund_operations::members::directive::sealed::{self, Draft};
+use verbund_operations::members::proposal::federation;
+use verbund_operations::services::order::Due;
+use verbund_operations::status::{Waiting, Waits};
+use verbund_texts::t;
+
+use super::coordinator::appoint::{ApproveAppointment, RejectAppointment};
+use super::directive::DirectiveCommand;
+use super::evidence::{ApproveEvidence, RejectEvidence};
+use super::exception::{ApproveException, RejectException};
+use super::proposal::ProposalCommand;
+use super::site::{ApproveSite, RejectSite};
+use crate::app::App;
+use crate::cli::{Confirm, SiteDirectory};
+use crate::services::order::{ApproveOrder, Declining};
+
+/// Maximum size of a file that coordinators or sites sign, in bytes.
+const MAX_FILE: u64 = 512 * 1024;
+
+/// `approve`
+#[derive(Args, Clone)]
+pub struct Approve {
+    #[arg(value_name = "NAME|HASH|FILE")]
+    pub what: Option<String>,
+    #[command(flatten)]
+    pub site: SiteDirectory,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+/// `reject`
+#[derive(Args, Clone)]
+pub struct Reject {
+    #[arg(value_name = "NAME|HASH")]
+    pub what: String,
+    #[arg(long, value_name = "TEXT")]
+    pub reason: Option<String>,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+/// `submit`
+#[derive(Args, Clone)]
+pub struct Submit {
+    #[arg(value_name = "FILE")]
+    pub file: PathBuf,
+    #[arg(long = "site", value_name = "SITE")]
+    pub sites: Vec<SiteName>,
+    #[arg(long, value_name = "TIME")]
+    pub wait: Option<Span>,
+}
+
+/// Something that waits for a decision.
+enum Subject {
+    Proposal(HashPrefix),
+    Appointment(HashPrefix),
+    Site(SiteName),
+    Exception(ExceptionName),
+    Evidence(EvidenceName),
+    Order(OrderName),
+}
+
+impl Subject {
+    /// Returns its name on the command line.
+    fn words(&self) -> String {
+        match self {
+            Self::Proposal(hash) => hash.to_string(),
+            Self::Appointment(hash) => format!("appointment {hash}"),
+            Self::Site(name) => format!("site {name}"),
+            Self::Exception(name) => format!("exception {name}"),
+            Self::Evidence(name) => format!("evidence {name}"),
+            Self::Order(name) => format!("order {name}"),
+        }
+    }
+}
+
+pub async fn approve(app: &App, Approve { what, site, confirm }: Approve) -> Result<Exit, Failure> {
+    let Some(what) = what else { return list(app).await };
+    let what = without_kind(&what);
+    let path = Path::new(what);
+    // Only files, because `cluster add nord` and others create directories that may have the same name.
+    if path.is_file() || looks_like_file(what) {
+        return if is_appointment(path)? {
+            super::coordinator::appoint::approve_appointment(
+                app,
+                ApproveAppointment { file: path.to_owned(), site, confirm },
+            )
+        } else {
+            super::directive::run(app, DirectiveCommand::Sign { file: path.to_owned(), confirm }).await
+        };
+    }
+
+    match find(&*app.client()?, what, "approve").await? {
+        Subject::Proposal(hash) => super::proposal::run(app, ProposalCommand::Approve { hash, confirm }).await,
+        Subject::Site(site) => {
+            super::site::approve_site(app, ApproveSite { site, code: None, hash: None, fingerprint: None, confirm })
+                .await
+        }
+        Subject::Exception(name) => super::exception::approve_exception(app, ApproveException { name, confirm }).await,
+        Subject::Evidence(name) => {
+            super::evidence::approve_evidence(app, ApproveEvidence { name, reason: None, confirm }).await
+        }
+        Subject::Order(name) => crate::services::order::approve_order(app, ApproveOrder { name, confirm }).await,
+        Subject::Appointment(_) => Err(Failure::usage(t!("approve-appointment"))),
+    }
+}
+
+/// Lists what waits for an approval, each with its command. Exits with 8 if some of it waits for this person.
+async fn list(app: &App) -> Result<Exit, Failure> {
+    let Waiting { sites, proposals, exceptions, evidence, orders, .. } = Waiting::read(&*app.client()?).await;
+    let orders = orders.into_iter().filter(|(due, _)| *due == Due::Approval).map(|(_, waits)| waits);
+    let all: Vec<Waits> = sites.into_iter().chain(proposals).chain(exceptions).chain(evidence).chain(orders).collect();
+    let commands: Vec<_> = all.iter().map(|one| json!({ "waits": one.text, "command": one.command })).collect();
+    app.output.value(&commands, || match all.as_slice() {
+        [] => t!("approve-nothing") + "\n",
+        all => all.iter().map(|one| one.line() + "\n").collect(),
+    })?;
+    Ok(if all.iter().any(|one| one.mine) { Exit::Waiting } else { Exit::Ok })
+}
+
+pub async fn reject(app: &App, Reject { what, reason, confirm }: Reject) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    let subject = find(&client, without_kind(&what), "reject").await?;
+    let command = format!("verbund reject {} --reason TEXT", subject.words());
+    let reason = || reason.clone().ok_or_else(|| Failure::usage(t!("reject-reason", command = command.as_str())));
+
+    match subject {
+        Subject::Proposal(hash) => {
+            super::proposal::check_withdrawable(&client, &hash).await?;
+            super::proposal::run(app, ProposalCommand::Withdraw { hash, confirm }).await
+        }
+        Subject::Appointment(hash) => {
+            super::coordinator::appoint::reject_appointment(app, RejectAppointment { hash, site: None }).await
+        }
+        Subject::Site(site) => {
+            super::site::reject_site(app, RejectSite { site, reason: reason()?, hash: None, confirm }).await
+        }
+        Subject::Exception(name) => {
+            super::exception::reject_exception(app, RejectException { name, reason: reason()?, confirm }).await
+        }
+        Subject::Order(name) => {
+            crate::services::order::reject_order(app, Declining { name, reason: reason()?, confirm }).await
+        }
+        Subject::Evidence(name) => {
+            super::evidence::reject_evidence(app, RejectEvidence { name, reason: reason()?, confirm }).await
+        }
+    }
+}
+
+/// Submits a file that coordinators, or the roots of sites, have signed.
+pub async fn submit(app: &App, Submit { file, sites, wait }: Submit) -> Result<Exit, Failure> {
+    // Standard input can be read once only.
+    let text = read_argument(&file, MAX_FILE)?;
+    if AppointmentFile::from_bytes(text.as_bytes()).is_ok() {
+        return super::coordinator::appoint::submit(app, &file, &text).await;
+    }
+    super::directive::submit(app, text.as_bytes(), &sites, wait).await
+}
+
+/// Returns the name alone of what `-o name` prints, such as `proposals/3f9a1c07b2de`.
+fn without_kind(what: &str) -> &str {
+    match what.split_once('/') {
+        Some((kind, name)) if kind.parse::<Kind>().is_ok() && !Path::new(what).exists() => name,
+        _ => what,
+    }
+}
+
+fn looks_like_file(what: &str) -> bool {
+    what == "-" || what.contains('/') || Path::new(what).extension().is_some_and(|end| end == "json")
+}
+
+fn is_appointment(path: &Path) -> Result<bool, Failure> {
+    if path == Path::new("-") {
+        return Ok(false);
+    }
+    Ok(AppointmentFile::from_bytes(read_argument(path, MAX_FILE)?.as_bytes()).is_ok())
+}
+
+/// Finds what has this name. Fails if there is nothing, or several things. Then the error lists a command for each.
+async fn find(client: &Client, what: &str, verb: &str) -> Result<Subject, Failure> {
+    let (mut found, hash) = (Vec::new(), what.parse::<HashPrefix>().ok());
+    if let Some(hash) = &hash {
+        for (kind, subject) in [
+            (Kind::Proposal, Subject::Proposal as fn(HashPrefix) -> Subject),
+            (Kind::Appointment, Subject::Appointment),
+        ] {
+            let listed = client.list(kind).await?.value;
+            let fits = listed.iter().any(|one| hash.fits(&one.metadata.name));
+            found.extend(fits.then(|| subject(hash.clone())));
+            // Coordinators compare the hash of a directive by telephone, so they may type that one.
+            let of_directive =
+                listed.iter().find(|one| directive_hash(one).is_some_and(|of| hash.fits(&of.to_string())));
+            found.extend(of_directive.and_then(|one| one.metadata.name.parse().ok()).map(Subject::Proposal));
+        }
+    }
+    let waiting = admission::waiting(client).await?;
+    let is_request = |request: &&Admission| {
+        request.request.site.as_str() == what || hash.as_ref().is_some_and(|hash| hash.fits(&request.hash.to_string()))
+    };
+    found.extend(waiting.iter().find(is_request).map(|admission| Subject::Site(admission.request.site.clone())));
+    if let Ok(name) = what.parse::<ExceptionName>()
+        && client.get(Kind::Exception, what).await?.is_some()
+    {
+        found.push(Subject::Exception(name));
+    }
+    if let Ok(name) = what.parse::<EvidenceName>()
+        && client.get(Kind::Evidence, what).await?.is_some()
+    {
+        found.push(Subject::Evidence(name));
+    }
+    // An order must not make the name of anything else ambiguous for older scripts.
+    if let Ok(name) = what.parse::<OrderName>()
+        && found.is_empty()
+        && client.get(Kind::Order, what).await.is_ok_and(|order| order.is_some())
+    {
+        found.push(Subject::Order(name));
+    }
+    if let Some(hash) = hash.filter(|_| found.is_empty()) {
+        found.extend(sealed_exclusion(client, hash).await?.map(Subject::Proposal));
+    }
+    match (found.pop(), found.as_slice()) {
+        (Some(only), []) => Ok(only),
+        (None, _) => Err(Failure::new(t!("decide-none", name = what)).remedy(t!("decide-none-remedy"))),
+        (Some(last), others) => {
+            let commands = others.iter().chain([&last]).map(|one| format!("verbund {verb} {}", one.words()));
+            let commands = commands.collect::<Vec<_>>().join("\n  ");
+            Err(Failure::usage(t!("decide-several", name = what))
+                .remedy(t!("decide-several-remedy", commands = commands)))
+        }
+    }
+}
+
+/// Finds a sealed exclusion by its name, or by the hash of its directive.
+async fn sealed_exclusion(client: &Client, hash: HashPrefix) -> Result<Option<HashPrefix>, Failure> {
+    if Draft::read(client).await?.iter().any(|draft| hash.fits(&draft.metadata.name)) {
+        return Ok(Some(hash));
+    }
+    let fits = |one: &&Proposal| drafted(one).is_some_and(|signed| hash.fits(&Directive::hash_of(signed).to_string()));
+    let readable = sealed::readable(client, &federation(client).await?).await;
+    Ok(readable.iter().find(fits).and_then(|one| one.hash.to_string().parse().ok()))
+}
+
+/// Returns the hash of the directive that a proposal would issue.
+fn directive_hash(proposal: &Resource) -> Option<Hash> {
+    let proposal: Proposal = from_resource(proposal).ok()?;
+    drafted(&proposal).map(Directive::hash_of)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn printed_names_are_accepted_with_their_kind() {
+        assert_eq!(without_kind("proposals/3f9a1c07b2de"), "3f9a1c07b2de");
+        assert_eq!(without_kind("3f9a1c07b2de"), "3f9a1c07b2de");
+        assert_eq!(without_kind("signed/directive.json"), "signed/directive.json");
+    }
+}

@@ -1,0 +1,136 @@
+//! `verbund exclude`, `verbund get directives` and `verbund describe directive`: directives that m coordinators sign.
+
+pub mod exclude;
+pub mod proposed;
+mod sign;
+mod submit;
+
+pub use exclude::exclude;
+pub use sign::next;
+pub use submit::submit;
+
+use std::path::{Path, PathBuf};
+
+use clap::Subcommand;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{read_argument, say};
+use verbund_identity::directive::from_file;
+use verbund_model::SiteName;
+use verbund_model::resource::SignedDirective;
+use verbund_operations::documents::duration::Span;
+use verbund_operations::members::coordinators::CoordinatorNames;
+use verbund_operations::members::directive::report::held;
+use verbund_operations::members::directive::{act, parse};
+use verbund_texts::{local, t};
+use verbund_view::{Table, directives};
+
+use crate::app::App;
+use crate::cli::Confirm;
+use crate::output::Format;
+
+/// Maximum size of a directive's file, in bytes.
+const MAX_FILE: u64 = 512 * 1024;
+
+/// `directive`: hidden commands of earlier releases.
+#[derive(Subcommand)]
+pub enum DirectiveCommand {
+    List,
+    Show {
+        #[arg(value_name = "FILE|NUMBER")]
+        directive: String,
+    },
+    Sign {
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+        #[command(flatten)]
+        confirm: Confirm,
+    },
+    Submit {
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+        #[arg(long = "site", value_name = "SITE")]
+        sites: Vec<SiteName>,
+        #[arg(long, value_name = "TIME")]
+        wait: Option<Span>,
+    },
+}
+
+pub async fn run(app: &App, command: DirectiveCommand) -> Result<Exit, Failure> {
+    match command {
+        DirectiveCommand::List => list(app).await,
+        DirectiveCommand::Show { directive } => show(app, &directive).await,
+        DirectiveCommand::Sign { file, confirm } => sign::run(app, &file, &confirm).await,
+        DirectiveCommand::Submit { file, sites, wait } => {
+            let text = read_argument(&file, MAX_FILE)?;
+            submit(app, text.as_bytes(), &sites, wait).await
+        }
+    }
+}
+
+/// Reads a directive's file, but does not verify its content.
+fn read(file: &Path) -> Result<SignedDirective, Failure> {
+    let text = read_argument(file, MAX_FILE)?;
+    Ok(from_file(text.as_bytes())?)
+}
+
+/// Shows a directive from a file, or from a site by number or hash.
+async fn show(app: &App, wanted: &str) -> Result<Exit, Failure> {
+    if !Path::new(wanted).exists() && wanted != "-" {
+        return show_held(app, wanted).await;
+    }
+    let signed = read(Path::new(wanted))?;
+    let directive = parse(&signed)?;
+    // This works offline, so the names of the signers are unknown.
+    let text = directives::directive(&directive, &signed, &CoordinatorNames::default());
+    app.output.value(&serde_json::json!({ "directive": directive, "signed": signed }), || text)?;
+    Ok(Exit::Ok)
+}
+
+async fn show_held(app: &App, wanted: &str) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    let Some(view) = held(&client, wanted).await? else {
+        return Err(Failure::new(t!("directive-none", directive = wanted)).remedy(t!("directive-none-remedy")));
+    };
+    let directive = parse(&view.signed)?;
+    let text = directives::directive(&directive, &view.signed, &CoordinatorNames::read(&*client).await)
+        + "\n"
+        + &directives::receipts(&view).render();
+    app.output.value(&view, || text)?;
+    if !view.awaited.is_empty() || !view.recorded {
+        say(&directives::open(&view));
+    }
+    Ok(if view.awaited.is_empty() && view.recorded { Exit::Ok } else { Exit::Warnings })
+}
+
+async fn list(app: &App) -> Result<Exit, Failure> {
+    let views = app.client()?.directives().await?;
+    if app.output.format() == Format::Name {
+        let names: String = views.iter().map(|view| format!("directives/{}\n", view.hash)).collect();
+        crate::output::print(&names)?;
+        return Ok(Exit::Ok);
+    }
+    app.output.value(&views, || {
+        let mut table = Table::new(vec![
+            t!("column-number"),
+            t!("column-action"),
+            t!("column-prepared"),
+            t!("column-receipts"),
+            t!("column-recorded"),
+            t!("column-hash"),
+        ]);
+        for view in &views {
+            let (have, all) = (view.receipts.len(), view.receipts.len() + view.awaited.len());
+            table.row(vec![
+                view.number.to_string(),
+                act(&view.order),
+                local(view.issued),
+                t!("directive-of", have = have, all = all),
+                if view.recorded { t!("word-yes") } else { t!("word-no") },
+                view.hash.short(),
+            ]);
+        }
+        table.render()
+    })?;
+    Ok(Exit::Ok)
+}

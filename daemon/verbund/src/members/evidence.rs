@@ -1,0 +1,88 @@
+//! `verbund approve evidence` and `verbund reject evidence`: certificates and attestations of sites and clusters.
+//! Evidence is registered with `verbund apply`, and counts at once; coordinators accept or reject it.
+
+pub mod review;
+
+use clap::{Args, Subcommand};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_model::view::Kind;
+use verbund_model::{Command, EvidenceName};
+use verbund_operations::changes::change;
+use verbund_texts::t;
+
+use crate::app::App;
+use crate::cli::Confirm;
+use crate::resources::get::{print_list, print_one};
+
+/// `evidence`: hidden commands of earlier releases.
+#[derive(Subcommand)]
+pub enum EvidenceCommand {
+    List,
+    Show {
+        #[arg(value_name = "EVIDENCE")]
+        name: EvidenceName,
+    },
+    Delete {
+        #[arg(value_name = "EVIDENCE")]
+        name: EvidenceName,
+        #[command(flatten)]
+        confirm: Confirm,
+    },
+}
+
+pub async fn run(app: &App, command: EvidenceCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+
+    match command {
+        EvidenceCommand::List => {
+            let exit = print_list(app, &client, Kind::Evidence).await?;
+            review::show(app, &client, None).await?;
+            Ok(exit)
+        }
+        EvidenceCommand::Show { name } => {
+            let exit = print_one(app, &client, Kind::Evidence, name.as_str()).await?;
+            review::show(app, &client, Some(&name)).await?;
+            Ok(exit)
+        }
+        EvidenceCommand::Delete { name, confirm } => {
+            let what = format!("evidence/{name}");
+            app.confirm(&t!("confirm-delete", what = what.as_str()), confirm.yes)?;
+            app.change(&client, change(t!("about-delete", what = what), Command::DeleteEvidence { name })).await
+        }
+    }
+}
+
+/// `approve evidence`
+#[derive(Args)]
+pub struct ApproveEvidence {
+    #[arg(value_name = "EVIDENCE")]
+    pub name: EvidenceName,
+    #[arg(long, value_name = "TEXT")]
+    pub reason: Option<String>,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn approve_evidence(app: &App, args: ApproveEvidence) -> Result<Exit, Failure> {
+    let ApproveEvidence { name, reason, confirm } = args;
+    let client = app.client()?;
+    review::decide(app, &client, name, (true, reason.unwrap_or_default()), &confirm).await
+}
+
+/// `reject evidence`
+#[derive(Args)]
+pub struct RejectEvidence {
+    #[arg(value_name = "EVIDENCE")]
+    pub name: EvidenceName,
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn reject_evidence(app: &App, args: RejectEvidence) -> Result<Exit, Failure> {
+    let RejectEvidence { name, reason, confirm } = args;
+    let client = app.client()?;
+    review::decide(app, &client, name, (false, reason), &confirm).await
+}

@@ -1,0 +1,122 @@
+//! `verbund create exception`, `verbund approve exception` and `verbund reject exception`: exceptions from a rule,
+//! with a reason and an end, approved by two coordinators.
+
+use clap::{Args, Subcommand};
+use clap_complete::ArgValueCandidates;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_machine::planner::EXCEPTION_APPROVALS as APPROVALS;
+use verbund_model::view::Kind;
+use verbund_model::{Command, ExceptionName, WorkloadName};
+use verbund_operations::changes::change;
+use verbund_operations::documents::moment::Until;
+use verbund_operations::documents::yaml;
+use verbund_operations::members::exception::waiting;
+use verbund_operations::resource::none;
+use verbund_texts::t;
+
+use crate::app::App;
+use crate::cli::{Confirm, candidates};
+use crate::resources::get::{print_list, print_one};
+
+/// `exception`: hidden commands of earlier releases.
+#[derive(Subcommand)]
+pub enum ExceptionCommand {
+    List,
+    Show {
+        #[arg(value_name = "EXCEPTION")]
+        name: ExceptionName,
+    },
+}
+
+pub async fn run(app: &App, command: ExceptionCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    match command {
+        ExceptionCommand::List => print_list(app, &client, Kind::Exception).await,
+        ExceptionCommand::Show { name } => print_one(app, &client, Kind::Exception, name.as_str()).await,
+    }
+}
+
+/// `approve exception`
+#[derive(Args)]
+pub struct ApproveException {
+    #[arg(value_name = "EXCEPTION")]
+    pub name: ExceptionName,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn approve_exception(app: &App, args: ApproveException) -> Result<Exit, Failure> {
+    let ApproveException { name, confirm } = args;
+    let client = app.client()?;
+
+    let found = client.get(Kind::Exception, name.as_str()).await?;
+    let resource = found.ok_or_else(|| none(Kind::Exception, name.as_str()))?.value;
+    // Coordinators read the exception before they approve it.
+    say(&yaml::text(&resource.spec)?);
+    app.confirm(&t!("confirm-approve"), confirm.yes)?;
+
+    let about = t!("about-approve-exception", name = name.to_string());
+    let accepted = client.write(about.clone(), Command::ApproveException { name: name.clone() }).await?;
+    // The answer is the same for each approval, so the exception shows whether others are missing.
+    let now = client.get(Kind::Exception, name.as_str()).await?;
+    match now.as_ref().map(|read| waiting(&read.value)).transpose()?.flatten() {
+        None => app.tell(&about, &accepted, None),
+        Some(have) => {
+            let command = format!("verbund approve exception {name}");
+            let text = t!("done-waiting", about = about, have = have, need = APPROVALS, command = command);
+            app.output.value(&accepted, || text + "\n")?;
+            Ok(Exit::Waiting)
+        }
+    }
+}
+
+/// `create exception`
+#[derive(Args)]
+pub struct CreateException {
+    #[arg(value_name = "EXCEPTION")]
+    pub name: ExceptionName,
+    #[arg(long, value_name = "WORKLOAD")]
+    pub workload: WorkloadName,
+    #[arg(long, value_name = "RULE", default_value = "georedundancy", add = ArgValueCandidates::new(candidates::exception_rules))]
+    pub rule: String,
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+    #[arg(long, value_name = "TIME", default_value = "90d")]
+    pub expires: Until,
+}
+
+pub async fn create_exception(app: &App, args: CreateException) -> Result<Exit, Failure> {
+    let CreateException { name, workload, rule, reason, expires } = args;
+    let client = app.client()?;
+
+    let about = t!("about-exception", name = name.to_string());
+    let command = Command::RequestException { name: name.clone(), rule, workload, reason, until: expires.0 };
+    let exit = app.change(&client, change(about, command)).await?;
+    say(&t!("exception-next", need = APPROVALS, command = format!("verbund approve exception {name}")));
+    Ok(exit)
+}
+
+/// `reject exception`
+#[derive(Args)]
+pub struct RejectException {
+    #[arg(value_name = "EXCEPTION")]
+    pub name: ExceptionName,
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn reject_exception(app: &App, args: RejectException) -> Result<Exit, Failure> {
+    let RejectException { name, reason, confirm } = args;
+    let client = app.client()?;
+
+    let found = client.get(Kind::Exception, name.as_str()).await?;
+    let resource = found.ok_or_else(|| none(Kind::Exception, name.as_str()))?.value;
+    say(&yaml::text(&resource.spec)?);
+    app.confirm(&t!("confirm-end-exception", name = name.to_string()), confirm.yes)?;
+    let about = t!("about-end-exception", name = name.to_string());
+    app.change(&client, change(about, Command::EndException { name, reason })).await
+}

@@ -1,0 +1,183 @@
+//! `verbund node add`, `away`, `back` and `replace`, `verbund update node` and `verbund delete node`: nodes of your
+//! site, and the replacement of a lost voter.
+
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
+use verbund_model::resource::{Action, Address};
+use verbund_model::view::Kind;
+use verbund_model::{Accepted, Command, NodeId, SiteName};
+use verbund_operations::changes::change;
+use verbund_operations::documents::duration::Span;
+use verbund_operations::members::node::{away, lost};
+use verbund_operations::shell::quoted;
+use verbund_site::local_site::keys_directory;
+use verbund_site::node::{New, enrol, prepare};
+use verbund_texts::t;
+
+use crate::app::App;
+use crate::cli::{ConfigFile, Confirm, Loss};
+
+/// `node`
+#[derive(Subcommand)]
+pub enum NodeCommand {
+    #[command(hide = true)]
+    List,
+    Add {
+        #[arg(value_name = "SITE")]
+        site: SiteName,
+        #[arg(long, value_name = "DIR")]
+        data_dir: PathBuf,
+        #[arg(long = "ca-dir", value_name = "DIR")]
+        ca_dir: PathBuf,
+        #[arg(long = "address", value_name = "ADDRESS")]
+        addresses: Vec<Address>,
+        #[command(flatten)]
+        config: ConfigFile,
+    },
+    #[command(hide = true)]
+    Remove {
+        #[arg(value_name = "NODE")]
+        node: NodeId,
+        #[command(flatten)]
+        confirm: Confirm,
+    },
+    Away {
+        #[arg(value_name = "NODE")]
+        node: NodeId,
+        #[arg(long = "for", value_name = "TIME")]
+        span: Span,
+        #[arg(long)]
+        dry_run: bool,
+        #[command(flatten)]
+        confirm: Confirm,
+        #[arg(long, value_name = "LOSS", value_parser = Loss::among(&[Loss::QuorumLoss]))]
+        accept: Vec<Loss>,
+    },
+    Back {
+        #[arg(value_name = "NODE")]
+        node: NodeId,
+    },
+    Replace {
+        #[arg(value_name = "NODE")]
+        lost: NodeId,
+        #[command(flatten)]
+        confirm: Confirm,
+        #[arg(long, value_name = "LOSS", value_parser = Loss::among(&[Loss::RunningNode]))]
+        accept: Vec<Loss>,
+    },
+}
+
+pub async fn run(app: &App, command: NodeCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+
+    let (about, command) = match command {
+        NodeCommand::List => return crate::resources::get::print_list(app, &client, Kind::Node).await,
+        NodeCommand::Add { site, data_dir, ca_dir, addresses, config } => {
+            // The printed commands must work in any directory.
+            let data_dir = std::path::absolute(data_dir)?;
+            let config = config.file.as_deref();
+            let new = New { site, data_dir: &data_dir, ca_dir: &ca_dir, addresses, config };
+            let (exit, node) = add(app, &client, new).await?;
+            if node.is_some() {
+                tell_next(&data_dir, config);
+            }
+            return Ok(exit);
+        }
+        NodeCommand::Remove { node, confirm } => {
+            app.confirm(&t!("confirm-remove-node", node = node.to_string()), confirm.yes)?;
+            (t!("about-remove-node", node = node.to_string()), Command::RemoveNode { node })
+        }
+        NodeCommand::Away { node, span, dry_run, confirm, accept } => {
+            let accept_quorum_loss = accept.contains(&Loss::QuorumLoss);
+            let outlook = away::Outlook::read(&client, node, span.millis()).await?;
+            if dry_run {
+                app.output.value(&outlook, || outlook.text() + "\n")?;
+                return outlook.check(accept_quorum_loss).map(|()| Exit::Ok);
+            }
+            say(&outlook.text());
+            outlook.check(accept_quorum_loss)?;
+            app.confirm(&t!("confirm-node-away", node = node.to_string()), confirm.yes)?;
+            return app.change(&client, outlook.announcement(&client, accept_quorum_loss).await?).await;
+        }
+        NodeCommand::Back { node } => {
+            let (kind, name) = (Kind::NodeAbsence, node.to_string());
+            // The absence may have ended by itself, which a script cannot know.
+            if client.get(kind, &name).await?.is_none() {
+                let version = client.get(Kind::Node, &name).await?.map(|read| read.value.metadata.resource_version);
+                let version = version.ok_or_else(|| away::unknown(node))?;
+                app.output.value(&Accepted::Unchanged { version }, || t!("away-none", node = name.as_str()) + "\n")?;
+                return Ok(Exit::Ok);
+            }
+            (t!("about-node-back", node = name.as_str()), Command::Delete { kind, name })
+        }
+        NodeCommand::Replace { lost, confirm, accept } => {
+            let status = client.status().await?;
+            if !accept.contains(&Loss::RunningNode) {
+                lost::check(&status, lost)?;
+            }
+            let node = lost.to_string();
+            // The log rejects a node that is not in the list, with the reason.
+            let question = match lost::known(&status, lost) {
+                Some((site, heard)) => {
+                    t!("confirm-replace-voter-of", node = node.as_str(), site = site.to_string(), heard = heard)
+                }
+                None => t!("confirm-replace-voter", node = node.as_str()),
+            };
+            app.confirm(&question, confirm.yes)?;
+            (t!("about-replace-voter", node = node), Command::Propose { action: Action::ReplaceVoter { lost } })
+        }
+    };
+
+    app.change(&client, change(about, command)).await
+}
+
+/// `update node`
+#[derive(Args)]
+pub struct UpdateNode {
+    #[arg(value_name = "NODE")]
+    pub node: NodeId,
+    #[arg(long = "address", value_name = "ADDRESS")]
+    pub addresses: Vec<Address>,
+}
+
+pub async fn update_node(app: &App, args: UpdateNode) -> Result<Exit, Failure> {
+    let UpdateNode { node, addresses } = args;
+    let client = app.client()?;
+
+    let (about, lacks_address) = (t!("about-update-node", node = node.to_string()), addresses.is_empty());
+    let exit = app.change(&client, change(about, Command::UpdateNode { node, addresses })).await?;
+    if lacks_address {
+        say(&t!("node-without-address", node = node.to_string()));
+    }
+    Ok(exit)
+}
+
+/// Adds a node to your site. Returns its id, if it was admitted.
+pub async fn add(app: &App, client: &Client, new: New<'_>) -> Result<(Exit, Option<NodeId>), Failure> {
+    let (data_dir, root) = (new.data_dir, keys_directory(new.ca_dir).join("root.key"));
+    let change = prepare(client, new, &app.passphrases(), &mut say).await?;
+    let about = change.about.clone();
+    let lacks_address = matches!(&change.command, Command::AddNode { addresses, .. } if addresses.is_empty());
+    let accepted = client.write_if(change).await?;
+    let exit = app.tell(&about, &accepted, None)?;
+    let Accepted::Admitted { node } = accepted else { return Ok((exit, None)) };
+    enrol(client, node, data_dir).await?;
+    if lacks_address {
+        say(&t!("node-without-address", node = node.to_string()));
+    }
+    if root.exists() {
+        say(&t!("node-root-stays", path = root.display().to_string()));
+    }
+    Ok((exit, Some(node)))
+}
+
+/// Prints how to start the new node.
+pub fn tell_next(data_dir: &Path, config: Option<&Path>) {
+    let directory = data_dir.display().to_string();
+    let file = config.map_or_else(|| t!("node-next-file"), |path| path.display().to_string());
+    say(&t!("node-next", directory = directory, file = quoted(&file)));
+}

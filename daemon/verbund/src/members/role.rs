@@ -1,0 +1,65 @@
+//! `verbund create role` and `verbund delete role`: roles of users.
+
+use clap::{Args, Subcommand};
+use clap_complete::ArgValueCandidates;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_model::resource::UserRole;
+use verbund_model::view::Kind;
+use verbund_model::{Command, OrgName, SiteName, UserId};
+use verbund_operations::changes::{bind_role, change};
+use verbund_operations::documents::values::user_role;
+use verbund_texts::t;
+
+use crate::app::App;
+use crate::cli::candidates;
+
+/// `role`: hidden commands of earlier releases.
+#[derive(Subcommand)]
+pub enum RoleCommand {
+    List,
+}
+
+pub async fn run(app: &App, command: RoleCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    match command {
+        RoleCommand::List => crate::resources::get::print_list(app, &client, Kind::RoleBinding).await,
+    }
+}
+
+/// `create role`
+#[derive(Args)]
+pub struct CreateRole {
+    #[arg(value_name = "USER")]
+    pub user: UserId,
+    #[arg(value_name = "ROLE", value_parser = user_role, add = ArgValueCandidates::new(candidates::user_roles))]
+    pub role: UserRole,
+    #[arg(long = "org", value_name = "ORG")]
+    pub organisation: OrgName,
+    #[arg(long = "site", value_name = "SITE")]
+    pub sites: Vec<SiteName>,
+}
+
+pub async fn create_role(app: &App, args: CreateRole) -> Result<Exit, Failure> {
+    let CreateRole { user, role, organisation, sites } = args;
+    let client = app.client()?;
+    app.change(&client, bind_role(organisation, user, role, sites.into_iter().collect())).await
+}
+
+/// `delete role`
+#[derive(Args)]
+pub struct DeleteRole {
+    #[arg(value_name = "USER")]
+    pub user: UserId,
+    #[arg(value_name = "ROLE", value_parser = user_role, add = ArgValueCandidates::new(candidates::user_roles))]
+    pub role: UserRole,
+    #[arg(long = "org", value_name = "ORG")]
+    pub organisation: OrgName,
+}
+
+pub async fn delete_role(app: &App, args: DeleteRole) -> Result<Exit, Failure> {
+    let DeleteRole { user, role, organisation } = args;
+    let client = app.client()?;
+    let about = t!("about-unbind-role", name = format!("{organisation}.{user}"));
+    app.change(&client, change(about, Command::UnbindRole { organisation, user, role })).await
+}

@@ -1,0 +1,458 @@
+//! `verbund get sites`, `verbund describe site`, `verbund approve site` and `verbund reject site`: sites and their
+//! admission.
+
+mod replace;
+
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+use clap_complete::ArgValueCandidates;
+use serde_json::json;
+use verbund_api::port::WantedExclusion;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
+use verbund_identity::key_id;
+use verbund_join::code::Code;
+use verbund_model::resource::{Admission, Federation, Land, Organisation, Site};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{Accepted, Command, SiteName};
+use verbund_operations::changes::change;
+use verbund_operations::documents::prefix::HashPrefix;
+use verbund_operations::members::admission::{self, waiting};
+use verbund_operations::members::fingerprint::{Fingerprint, LEAST_DIGITS, check_fingerprint, of_request, of_site};
+use verbund_operations::members::proposal::{self, still_waiting};
+use verbund_operations::members::suspension::Members;
+use verbund_operations::resource::{self, by_prefix};
+use verbund_operations::workloads::cluster::location;
+use verbund_operations::workloads::placing;
+use verbund_texts::{groups, local_of, t};
+use verbund_view::sites::{facts, table};
+use verbund_view::{Table, kinds};
+
+use super::directive::exclude::Exclude;
+use super::leaving::Leave;
+use super::suspend::{Suspend, suspend};
+use crate::app::App;
+use crate::cli::{Confirm, Loss, candidates};
+use crate::output::Format;
+
+/// `site`: hidden commands of earlier releases.
+#[derive(Subcommand)]
+pub enum SiteCommand {
+    List,
+    Show {
+        #[arg(value_name = "SITE")]
+        site: SiteName,
+    },
+}
+
+pub async fn run(app: &App, command: SiteCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    match command {
+        SiteCommand::List => list(app, &client).await,
+        SiteCommand::Show { site } => show(app, &client, &site).await,
+    }
+}
+
+/// `approve site`
+#[derive(Args)]
+pub struct ApproveSite {
+    #[arg(value_name = "SITE")]
+    pub site: SiteName,
+    #[arg(long, value_name = "DIGITS")]
+    pub code: Option<Code>,
+    #[arg(long, value_name = "HASH")]
+    pub hash: Option<HashPrefix>,
+    #[arg(long, value_name = "FINGERPRINT")]
+    pub fingerprint: Option<String>,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn approve_site(app: &App, args: ApproveSite) -> Result<Exit, Failure> {
+    let ApproveSite { site, code, hash, fingerprint, confirm } = args;
+    let client = app.client()?;
+    approve(app, &client, &site, &Shown { code, hash, fingerprint }, &confirm).await
+}
+
+/// `exclude site`
+#[derive(Args)]
+pub struct ExcludeSite {
+    #[arg(value_name = "SITE")]
+    pub site: SiteName,
+    #[command(flatten)]
+    pub options: Exclude,
+}
+
+pub async fn exclude_site(app: &App, args: ExcludeSite) -> Result<Exit, Failure> {
+    let ExcludeSite { site, options } = args;
+
+    let (reason, accept_quorum_loss) = (options.reason.clone(), options.accept.contains(&Loss::QuorumLoss));
+    let wanted = WantedExclusion::ExcludeSite { site: site.clone(), reason, accept_quorum_loss };
+    super::directive::exclude(app, wanted, options, site.as_str()).await
+}
+
+/// `federation replace-root`
+#[derive(Args)]
+pub struct FederationReplaceRoot {
+    #[arg(value_name = "FILE")]
+    pub file: PathBuf,
+    #[arg(long, value_name = "FINGERPRINT")]
+    pub fingerprint: Option<String>,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn replace_root(app: &App, args: FederationReplaceRoot) -> Result<Exit, Failure> {
+    let FederationReplaceRoot { file, fingerprint, confirm } = args;
+    let client = app.client()?;
+    replace::run(app, &client, &file, fingerprint.as_deref(), &confirm).await
+}
+
+/// `leave site`
+#[derive(Args)]
+pub struct LeaveSite {
+    #[arg(value_name = "SITE")]
+    pub site: SiteName,
+    #[command(flatten)]
+    pub options: Leave,
+}
+
+pub async fn leave_site(app: &App, args: LeaveSite) -> Result<Exit, Failure> {
+    let LeaveSite { site, options } = args;
+    let client = app.client()?;
+
+    let Some(read) = client.get(Kind::Site, site.as_str()).await? else {
+        return Err(resource::missing(&client, Kind::Site, site.as_str()).await);
+    };
+    let organisation = from_resource::<Site>(&read.value)?.organisation;
+    super::leaving::run(app, &client, organisation, Some(site), options).await
+}
+
+/// `reject site`
+#[derive(Args)]
+pub struct RejectSite {
+    #[arg(value_name = "SITE")]
+    pub site: SiteName,
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+    #[arg(long, value_name = "HASH")]
+    pub hash: Option<HashPrefix>,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn reject_site(app: &App, args: RejectSite) -> Result<Exit, Failure> {
+    let RejectSite { site, reason, hash, confirm } = args;
+    let client = app.client()?;
+    refuse(app, &client, &site, hash.as_ref(), reason, &confirm).await
+}
+
+/// `resume site`
+#[derive(Args)]
+pub struct ResumeSite {
+    #[arg(value_name = "SITE")]
+    pub site: SiteName,
+}
+
+pub async fn resume_site(app: &App, args: ResumeSite) -> Result<Exit, Failure> {
+    let ResumeSite { site } = args;
+    let client = app.client()?;
+    let about = t!("about-resume-site", site = site.to_string());
+    app.change(&client, change(about, Command::ResumeSite { name: site })).await
+}
+
+/// `suspend site`
+#[derive(Args)]
+pub struct SuspendSite {
+    #[arg(value_name = "SITE", required = true)]
+    pub site: Vec<SiteName>,
+    #[command(flatten)]
+    pub options: Suspend,
+}
+
+pub async fn suspend_site(app: &App, args: SuspendSite) -> Result<Exit, Failure> {
+    let SuspendSite { site, options } = args;
+    let client = app.client()?;
+    let members = Members { sites: site.into_iter().collect(), ..Members::default() };
+    suspend(app, &client, members, options).await
+}
+
+/// `update site`
+#[derive(Args)]
+pub struct UpdateSite {
+    #[arg(value_name = "SITE")]
+    pub site: SiteName,
+    #[arg(long, value_name = "LAND", add = ArgValueCandidates::new(candidates::laender))]
+    pub land: Land,
+}
+
+pub async fn update_site(app: &App, args: UpdateSite) -> Result<Exit, Failure> {
+    let UpdateSite { site, land } = args;
+    let client = app.client()?;
+    let about = t!("about-update-site", site = site.to_string());
+    app.change(&client, change(about, Command::UpdateSite { site, land })).await
+}
+
+/// Lists all sites. The text output also contains sites that wait for admission.
+async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
+    let exit = crate::resources::get::print_list(app, client, Kind::Site).await?;
+    if app.output.format() != Format::Table {
+        return Ok(exit);
+    }
+    let waiting = waiting(client).await?;
+    if !waiting.is_empty() {
+        let federation = proposal::federation(client).await?;
+        crate::output::print(&format!("\n{}\n{}", t!("site-waiting"), requests(&federation, &waiting).render()))?;
+        say(&t!("site-waiting-next"));
+    }
+    Ok(exit)
+}
+
+fn requests(federation: &Federation, waiting: &[Admission]) -> Table {
+    let mut table = Table::new(vec![
+        t!("column-site"),
+        t!("column-organisation"),
+        t!("column-land"),
+        t!("column-approvals"),
+        t!("column-request"),
+    ]);
+    for admission in waiting {
+        let request = &admission.request;
+        let have = verbund_join::counted(federation, &admission.approvals).len();
+        table.row(vec![
+            request.site.to_string(),
+            request.organisation.to_string(),
+            request.land.to_string(),
+            t!("approvals-value", have = have, need = federation.coordinators.threshold),
+            admission.hash.short(),
+        ]);
+    }
+    table
+}
+
+/// Shows the requests of a site that is not admitted yet.
+async fn show_waiting(app: &App, client: &Client, name: &SiteName) -> Result<Exit, Failure> {
+    let waiting: Vec<Admission> = waiting(client).await?.into_iter().filter(|a| a.request.site == *name).collect();
+    if waiting.is_empty() {
+        return Err(resource::missing(client, Kind::Site, name.as_str()).await);
+    }
+    let federation = proposal::federation(client).await?;
+    let mut text = t!("site-not-yet", site = name.to_string()) + "\n" + &requests(&federation, &waiting).render();
+    for admission in &waiting {
+        text += &format!("\n{}", describe(admission, &of_request(&admission.request)?));
+    }
+    app.output.value(&waiting, || text + "\n")?;
+    say(&t!("site-waiting-next"));
+    Ok(Exit::Waiting)
+}
+
+async fn show(app: &App, client: &Client, name: &SiteName) -> Result<Exit, Failure> {
+    let Some(read) = client.get(Kind::Site, name.as_str()).await? else {
+        return show_waiting(app, client, name).await;
+    };
+    let site: Site = from_resource(&read.value)?;
+    let fingerprints = of_site(&site)?;
+    let named: Vec<_> = fingerprints.iter().map(|f| json!({ "key": f.name, "sha256": f.hash })).collect();
+    let value = json!({ "resource": read.value, "fingerprints": named });
+    let pin = fingerprints.first().map(|f| f.hash.to_string()).unwrap_or_default();
+    app.output.value(&value, || {
+        let mut facts = Table::plain();
+        facts.fact(t!("column-name"), site.name.to_string());
+        facts.fact(t!("column-organisation"), site.organisation.to_string());
+        facts.fact(t!("column-land"), site.land.to_string());
+        facts.fact(t!("column-standing"), kinds::standing(&read.value.status["standing"]));
+        if let Some(known) = &site.facts {
+            facts.fact(t!("column-location"), location(known.coordinates));
+        }
+        facts.fact(t!("column-pin"), pin);
+        for row in placing::maintenance(&site.maintenance) {
+            facts.row(vec![t!("workload-maintenance"), row]);
+        }
+        facts.render() + "\n" + &table(&fingerprints).render()
+    })?;
+    Ok(Exit::Ok)
+}
+
+/// Values from the site's operator, with which the coordinator identifies the request.
+struct Shown {
+    code: Option<Code>,
+    hash: Option<HashPrefix>,
+    fingerprint: Option<String>,
+}
+
+async fn approve(
+    app: &App,
+    client: &Client,
+    site: &SiteName,
+    shown: &Shown,
+    confirm: &Confirm,
+) -> Result<Exit, Failure> {
+    if confirm.yes && shown.hash.is_none() && shown.code.is_none() {
+        return Err(Failure::usage(t!("approve-blind")).remedy(t!("approve-blind-remedy")));
+    }
+    let admission = wanted(client, site, shown.hash.as_ref()).await?;
+    if let Some(refused) = &admission.refused {
+        let (key, reason) = (refused.by.0.short(), refused.reason.as_str());
+        return Err(Failure::new(t!("approve-refused", key = key, reason = reason))
+            .remedy(t!("approve-refused-remedy", site = site.to_string())));
+    }
+    if let Some(read_out) = &shown.fingerprint {
+        check_fingerprint(read_out, &of_request(&admission.request)?)?;
+    }
+    say(&applicant(client, &admission).await?);
+    match &shown.code {
+        Some(code) => say(&admission::check(client, &admission, code).await?),
+        // A coordinator who gives one of these has compared it.
+        None if shown.hash.is_some() || shown.fingerprint.is_some() => {
+            app.confirm(&t!("approve-question", site = site.to_string()), confirm.yes)?;
+        }
+        None => {
+            let read_out = app.ask(&t!("approve-ask", site = site.to_string()), &t!("approve-ask-remedy"))?;
+            say(&admission::check(client, &admission, &read_out.parse()?).await?);
+        }
+    }
+    let about = t!("about-approve-site", site = site.to_string());
+    let accepted = client.write(about.clone(), Command::Approve { subject: admission.hash }).await?;
+    let accepted = still_waiting(client, admission.hash, accepted).await?;
+    let exit = app.tell(&about, &accepted, Some(format!("verbund approve site {site}")))?;
+    if matches!(accepted, Accepted::Admitted { .. }) {
+        say(&t!("site-admitted-next", site = site.to_string()));
+    }
+    Ok(exit)
+}
+
+/// Rejects a request permanently. The waiting site gets the reason.
+async fn refuse(
+    app: &App,
+    client: &Client,
+    site: &SiteName,
+    hash: Option<&HashPrefix>,
+    reason: String,
+    confirm: &Confirm,
+) -> Result<Exit, Failure> {
+    let admission = wanted(client, site, hash).await?;
+    say(&applicant(client, &admission).await?);
+    app.confirm(&t!("refuse-question", site = site.to_string()), confirm.yes)?;
+    let about = t!("about-refuse-site", site = site.to_string());
+    let exit = app.change(client, change(about, Command::RefuseAdmission { request: admission.hash, reason })).await?;
+    say(&t!("refuse-next", site = site.to_string(), organisation = admission.request.organisation.to_string()));
+    Ok(exit)
+}
+
+/// Finds the only open request of the site, or the one with this hash.
+async fn wanted(client: &Client, site: &SiteName, hash: Option<&HashPrefix>) -> Result<Admission, Failure> {
+    let mut of_site: Vec<Admission> = match hash {
+        // With a hash, the request need not be open.
+        Some(hash) => {
+            vec![from_resource(&by_prefix(client, Kind::Admission, hash).await?)?]
+        }
+        None => waiting(client).await?,
+    };
+    of_site.retain(|admission: &Admission| admission.request.site == *site);
+    match (of_site.pop(), of_site.as_slice()) {
+        (Some(only), []) => Ok(only),
+        (None, _) => Err(Failure::new(t!("approve-none", site = site.to_string())).remedy(t!("approve-none-remedy"))),
+        (Some(_), _) => {
+            let all = client.list(Kind::Admission).await?.value;
+            let requests = choices(&all, site)?.render().trim_end().replace('\n', "\n  ");
+            Err(Failure::new(t!("approve-several", site = site.to_string()))
+                .remedy(t!("approve-several-remedy", requests = requests)))
+        }
+    }
+}
+
+/// Returns the open requests of a site, with the details in which they differ.
+fn choices(admissions: &[Resource], site: &SiteName) -> Result<Table, Failure> {
+    let heads = [t!("column-request"), t!("column-created"), t!("column-land"), t!("column-node-key")];
+    let mut table = Table::new(heads.to_vec());
+    for resource in admissions {
+        let admission: Admission = from_resource(resource)?;
+        let request = &admission.request;
+        if request.site != *site || admission.refused.is_some() {
+            continue;
+        }
+        let key = key_id(&request.node_key).0.to_string();
+        let fingerprint = groups(&key.chars().take(LEAST_DIGITS).collect::<String>());
+        let created = local_of(&resource.metadata.created);
+        table.row(vec![admission.hash.short(), created, request.land.to_string(), fingerprint]);
+    }
+    Ok(table)
+}
+
+/// Describes the site and organisation that a request would admit.
+async fn applicant(client: &Client, admission: &Admission) -> Result<String, Failure> {
+    let name = &admission.request.organisation;
+    let mut facts = facts(admission);
+    if let Some(read) = client.get(Kind::Organisation, name.as_str()).await? {
+        let organisation: Organisation = from_resource(&read.value)?;
+        facts.fact(t!("column-display-name"), organisation.display_name);
+        let roles = read.value.spec["roles"].as_array().into_iter().flatten().filter_map(serde_json::Value::as_str);
+        facts.fact(t!("column-roles"), roles.collect::<Vec<_>>().join(", "));
+    }
+    Ok(facts.render())
+}
+
+fn describe(admission: &Admission, fingerprints: &[Fingerprint]) -> String {
+    let hash = groups(&admission.hash.to_string());
+    let facts = facts(admission).render();
+    format!("{facts}\n{}\n{}", table(fingerprints).render(), t!("approve-hash", hash = hash))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use verbund_keys::{Signer as _, SoftwareKey};
+    use verbund_model::Algorithm;
+    use verbund_operations::members::admission::open_requests;
+
+    use super::*;
+
+    fn resource(kind: Kind, name: &str, spec: serde_json::Value, status: serde_json::Value) -> Resource {
+        let at = "2026-11-22T16:04:31.000Z";
+        let metadata = json!({ "name": name, "resourceVersion": 1, "created": at, "changed": at });
+        let whole = json!({ "apiVersion": "verbund.de/v1", "kind": kind, "metadata": metadata, "spec": spec, "status": status });
+        serde_json::from_value(whole).unwrap()
+    }
+
+    fn admission(hash: &str, site: &str, admitted: serde_json::Value, refused: serde_json::Value) -> Resource {
+        let key = |algorithm| SoftwareKey::generate(algorithm).unwrap().public_key().to_string();
+        let request = json!({
+            "site": site, "organisation": "dataport", "land": "DE-SH", "anchors": [], "issuingCertificate": "",
+            "sealingKey": key(Algorithm::P384), "nodeKey": key(Algorithm::P256), "addresses": [],
+        });
+        resource(
+            Kind::Admission,
+            &hash.repeat(32),
+            json!({ "request": request }),
+            json!({ "approvals": [], "admitted": admitted, "refused": refused }),
+        )
+    }
+
+    #[test]
+    fn answered_requests_no_longer_wait() {
+        let all = [
+            admission("aa", "nord", json!(2), json!(null)),
+            // Asked twice, and the other request was approved.
+            admission("bb", "nord", json!(null), json!(null)),
+            admission("cc", "ost", json!(null), json!(null)),
+            admission("dd", "west", json!(null), json!({ "by": "00".repeat(32), "reason": "nein" })),
+        ];
+        let nord = [resource(Kind::Site, "nord", json!({}), json!(null))];
+        let open = open_requests(&all, &nord).unwrap();
+        assert_eq!(open.iter().map(|a| a.request.site.as_str()).collect::<Vec<_>>(), ["ost"]);
+        // If nord were not a member, both requests would wait.
+        assert_eq!(open_requests(&all, &[]).unwrap().len(), 2);
+    }
+
+    #[test]
+    fn requests_of_one_site_are_distinguishable() {
+        let all = ["aa", "bb", "cc"].map(|hash| admission(hash, "ost", json!(null), json!(null)));
+        let refused = admission("dd", "ost", json!(null), json!({ "by": "00".repeat(32), "reason": "nein" }));
+        let table = choices(&[&all[..], &[refused]].concat(), &"ost".parse().unwrap()).unwrap().render();
+        assert_eq!(table.lines().count(), 4, "{table}");
+        let row = table.lines().nth(1).unwrap();
+        assert!(row.starts_with(&"aa".repeat(6)) && row.contains("2026-11-22") && row.contains("DE-SH"), "{row}");
+    }
+}

@@ -1,0 +1,157 @@
+//! `verbund describe`: shows one resource in detail.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use serde_json::Value;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource};
+use verbund_model::resource::Contact;
+use verbund_model::view::{Kind, Resource};
+use verbund_operations::documents::prefix::HashPrefix;
+use verbund_operations::resource::{by_prefix, is_digest, missing};
+use verbund_texts::{local_of, t};
+use verbund_view::Table;
+
+use super::get::{Get, full_name};
+use crate::app::App;
+use crate::members::directive::DirectiveCommand;
+use crate::members::finding::{FindingCommand, FindingOpen};
+use crate::members::proposal::ProposalCommand;
+use crate::members::site::SiteCommand;
+use crate::output::{Format, print};
+use crate::workloads::cluster::ClusterCommand;
+use crate::workloads::secret::SecretCommand;
+use crate::workloads::workload::WorkloadCommand;
+
+/// `describe`
+#[derive(Args, Clone)]
+pub struct Describe {
+    #[command(flatten)]
+    pub get: Get,
+    #[arg(long, requires = "data_dir")]
+    pub details: bool,
+    #[arg(long, value_name = "DIR", requires = "details")]
+    pub data_dir: Option<PathBuf>,
+}
+
+pub async fn run(app: &App, Describe { get, details, data_dir }: Describe) -> Result<Exit, Failure> {
+    let Get { kind, name: Some(name), watch, filter, .. } = get.clone() else {
+        return super::get::run(app, get).await;
+    };
+    if details {
+        return open(app, kind, &name, data_dir.unwrap_or_default()).await;
+    }
+    // Programs get the resource unchanged.
+    if app.output.format() != Format::Table || (watch && kind != Kind::Workload) {
+        return super::get::run(app, get).await;
+    }
+
+    match kind {
+        Kind::Site => crate::members::site::run(app, SiteCommand::Show { site: name.parse()? }).await,
+        Kind::Workload => {
+            crate::workloads::workload::run(app, WorkloadCommand::Show { name: name.parse()?, watch }).await
+        }
+        Kind::Cluster => crate::workloads::cluster::run(app, ClusterCommand::Show { name: name.parse()? }).await,
+        Kind::Directive => crate::members::directive::run(app, DirectiveCommand::Show { directive: name }).await,
+        Kind::Finding => crate::members::finding::run(app, FindingCommand::Show { name: name.parse()? }).await,
+        Kind::Proposal => {
+            let hash = name.parse().map_err(Failure::usage)?;
+            crate::members::proposal::run(app, ProposalCommand::Show { hash }).await
+        }
+        Kind::Secret => {
+            let whole = full_name(kind, &name, &filter);
+            let Some((workload, name)) = whole.split_once('.') else {
+                return Err(Failure::usage(t!("delete-secret-name", name = name)));
+            };
+            crate::workloads::secret::run(app, SecretCommand::Show { name: name.parse()?, workload: workload.parse()? })
+                .await
+        }
+        _ => one(app, &*app.client()?, kind, &full_name(kind, &name, &filter)).await,
+    }
+}
+
+/// Opens the sealed details of a finding.
+async fn open(app: &App, kind: Kind, name: &str, data_dir: PathBuf) -> Result<Exit, Failure> {
+    if kind != Kind::Finding {
+        return Err(Failure::usage(t!("describe-details-only")));
+    }
+    crate::members::finding::run(app, FindingCommand::Open(FindingOpen { name: name.parse()?, data_dir })).await
+}
+
+async fn one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit, Failure> {
+    let resource = if is_digest(kind) {
+        let prefix: HashPrefix = name.parse().map_err(Failure::usage)?;
+        by_prefix(client, kind, &prefix).await?
+    } else {
+        let Some(read) = client.get(kind, name).await? else { return Err(missing(client, kind, name).await) };
+        read.value
+    };
+    if let Some(text) = crate::services::order::show::described(client, &resource).await? {
+        return print(&text).map(|()| Exit::Ok);
+    }
+    let mut table = facts(&resource);
+    if kind == Kind::Organisation
+        && let Some(read) = client.get(Kind::Contact, name).await?
+    {
+        table.fact(t!("column-contact"), from_resource::<Contact>(&read.value)?.contact);
+    }
+    print(&table.render())?;
+    if kind == Kind::Evidence {
+        crate::members::evidence::review::show(app, client, Some(&name.parse()?)).await?;
+    }
+    Ok(Exit::Ok)
+}
+
+/// Returns a table with a row for each field of a resource, under its name in documents.
+fn facts(resource: &Resource) -> Table {
+    let mut table = Table::plain();
+    table.fact(t!("column-name"), resource.metadata.name.clone());
+    table.fact(t!("column-created"), local_of(&resource.metadata.created));
+    table.fact(t!("column-changed"), local_of(&resource.metadata.changed));
+    for value in [&resource.spec, &resource.status] {
+        fields("", value, &mut |field, text| {
+            // The log writes these texts in English.
+            let is_cause = matches!(field.as_str(), "reason" | "description");
+            table.row(vec![field, if is_cause { verbund_texts::happened(&text) } else { text }]);
+        });
+    }
+    table
+}
+
+fn fields(path: &str, value: &Value, row: &mut impl FnMut(String, String)) {
+    let below = |name: &str| if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") };
+    let is_plain = |value: &Value| !value.is_object() && !value.is_array();
+    match value {
+        Value::Null => {}
+        Value::Object(all) => all.iter().for_each(|(name, value)| fields(&below(name), value, row)),
+        Value::Array(items) if items.is_empty() => {}
+        Value::Array(items) if items.iter().all(is_plain) => {
+            row(path.to_owned(), items.iter().map(text).collect::<Vec<_>>().join(", "));
+        }
+        Value::Array(items) => {
+            items.iter().enumerate().for_each(|(at, value)| fields(&format!("{path}[{at}]"), value, row));
+        }
+        plain => row(path.to_owned(), text(plain)),
+    }
+}
+
+fn text(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn every_field_has_a_row() {
+        let mut rows = Vec::new();
+        let value = json!({ "a": 1, "b": { "c": "x", "none": null }, "d": ["y", "z"], "e": [{ "f": true }], "g": [] });
+        fields("", &value, &mut |field, text| rows.push(format!("{field}={text}")));
+        assert_eq!(rows, ["a=1", "b.c=x", "d=y, z", "e[0].f=true"]);
+    }
+}

@@ -1,0 +1,287 @@
+//! `verbund get`: resources of any kind.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use clap::Args;
+use clap_complete::ArgValueCandidates;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, Read, Watched, now, say};
+use verbund_model::local::Month;
+use verbund_model::view::{Change as Happened, Kind, Resource};
+use verbund_model::{OrgName, WorkloadName};
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::documents::prefix::HashPrefix;
+use verbund_operations::documents::values;
+use verbund_operations::members::directive::unrecorded;
+use verbund_operations::resource::{by_prefix, is_digest, missing, sort};
+use verbund_operations::services::order::statement;
+use verbund_operations::workloads::silence::Silences;
+use verbund_texts::t;
+
+use crate::app::App;
+use crate::cli::candidates;
+use crate::members::directive::{self, DirectiveCommand};
+use crate::members::evidence::{self, EvidenceCommand};
+use crate::members::finding::{self, FindingCommand};
+use crate::members::site::{self, SiteCommand};
+use crate::output::Format;
+use crate::services::order;
+use crate::workloads::secret::{self, SecretCommand};
+use crate::workloads::ticket::{self, IncidentCommand};
+use crate::workloads::workload::{self, WorkloadCommand};
+
+/// `get`
+#[derive(Args, Clone)]
+pub struct Get {
+    #[arg(value_name = "KIND", value_parser = values::kind, add = ArgValueCandidates::new(candidates::kinds))]
+    pub kind: Kind,
+    #[arg(value_name = "NAME")]
+    pub name: Option<String>,
+    #[arg(long, value_name = "FIELD")]
+    pub sort_by: Option<String>,
+    #[arg(short = 'w', long)]
+    pub watch: bool,
+    #[command(flatten)]
+    pub filter: Filter,
+}
+
+/// Which resources of a kind are wanted.
+#[derive(Args, Clone, Default)]
+#[group(skip)]
+pub struct Filter {
+    #[arg(long = "org", value_name = "ORG")]
+    pub organisation: Option<OrgName>,
+    #[arg(long, value_name = "WORKLOAD")]
+    pub workload: Option<WorkloadName>,
+    #[arg(long, value_name = "MONTH")]
+    pub month: Option<Month>,
+    #[arg(long)]
+    pub open: bool,
+    #[arg(long)]
+    pub to_rotate: bool,
+}
+
+/// `list`
+#[derive(Args, Clone)]
+pub struct List {
+    #[arg(value_name = "KIND", value_parser = values::kind, add = ArgValueCandidates::new(candidates::kinds))]
+    pub kind: Kind,
+    #[arg(long, value_name = "FIELD")]
+    pub sort_by: Option<String>,
+    #[arg(short = 'w', long)]
+    pub watch: bool,
+}
+
+pub async fn run(app: &App, get: Get) -> Result<Exit, Failure> {
+    if get.name.is_none()
+        && !get.watch
+        && let Some(exit) = fuller_list(app, get.kind, &get.filter).await?
+    {
+        return Ok(exit);
+    }
+
+    let client = app.client()?;
+    let name = get.name.map(|name| full_name(get.kind, &name, &get.filter));
+    match (name, get.watch) {
+        (name, true) => follow(app, &client, get.kind, name.as_deref()).await,
+        (Some(name), false) if is_digest(get.kind) && name.len() < 64 => {
+            let prefix: HashPrefix = name.parse().map_err(Failure::usage)?;
+            app.output.resource(&by_prefix(&client, get.kind, &prefix).await?)?;
+            Ok(Exit::Ok)
+        }
+        (Some(name), false) => print_one(app, &client, get.kind, &name).await,
+        (None, false) => {
+            let mut read = client.list(get.kind).await?;
+            if get.kind == Kind::Directive {
+                add_unrecorded(app, &client, &mut read.value).await?;
+            }
+            keep(&client, &mut read.value, &get.filter).await?;
+            print_sorted(app, &client, get.kind, read, get.sort_by.as_deref()).await
+        }
+    }
+}
+
+/// Adds the directives that are in force without the log to a table. Output for programs contains only resources of
+/// the state, so these directives are mentioned beside it.
+async fn add_unrecorded(app: &App, client: &Client, directives: &mut Vec<Resource>) -> Result<(), Failure> {
+    let more = unrecorded(client, directives).await?;
+    if app.output.format() == Format::Table {
+        directives.extend(more);
+        return Ok(());
+    }
+
+    for one in more.iter().filter(|one| one.status["recorded"] == false) {
+        say(&t!("notice-directive-unrecorded", number = one.spec["number"].to_string()));
+    }
+    Ok(())
+}
+
+/// Joins the parts of a name: `db` of the workload `kfz` is the secret `kfz.db`, `anna` of `dataport` the user `dataport.anna`.
+pub fn full_name(kind: Kind, name: &str, filter: &Filter) -> String {
+    let owner = match kind {
+        Kind::Secret => filter.workload.as_ref().map(ToString::to_string),
+        Kind::User | Kind::RoleBinding => filter.organisation.as_ref().map(ToString::to_string),
+        _ => None,
+    };
+    owner.map_or_else(|| name.to_owned(), |owner| format!("{owner}.{name}"))
+}
+
+/// Prints a list with more details than the resources have, if the options ask for one.
+async fn fuller_list(app: &App, kind: Kind, filter: &Filter) -> Result<Option<Exit>, Failure> {
+    let workload = filter.workload.clone();
+    if filter.open && kind != Kind::Incident {
+        return Err(Failure::usage(t!("get-filter", option = "--open", kind = Kind::Incident.plural())));
+    }
+    if filter.to_rotate && kind != Kind::Secret {
+        return Err(Failure::usage(t!("get-filter", option = "--to-rotate", kind = Kind::Secret.plural())));
+    }
+    if filter.month.is_some() && kind != Kind::Statement {
+        return Err(Failure::usage(t!("get-filter", option = "--month", kind = Kind::Statement.plural())));
+    }
+    let is_wide = app.output.is_wide() && filter.organisation.is_none();
+    let exit = match kind {
+        Kind::Incident if filter.open => ticket::incident(app, IncidentCommand::List { workload, all: false }).await?,
+        Kind::Secret if is_wide || filter.to_rotate => {
+            secret::run(app, SecretCommand::List { workload, to_rotate: filter.to_rotate }).await?
+        }
+        Kind::Site if is_wide => site::run(app, SiteCommand::List).await?,
+        Kind::Workload if is_wide => workload::run(app, WorkloadCommand::List).await?,
+        Kind::Finding if is_wide => finding::run(app, FindingCommand::List).await?,
+        Kind::Directive if is_wide => directive::run(app, DirectiveCommand::List).await?,
+        Kind::Evidence if is_wide => evidence::run(app, EvidenceCommand::List).await?,
+        _ => return Ok(None),
+    };
+    Ok(Some(exit))
+}
+
+/// Keeps only resources that belong to the organisation and workload of the filter.
+async fn keep(client: &Client, resources: &mut Vec<Resource>, filter: &Filter) -> Result<(), Failure> {
+    if let Some(workload) = &filter.workload {
+        let is_of = |one: &Resource, field: &str| one.spec[field] == workload.as_str();
+        resources.retain(|one| is_of(one, "workload") || is_of(one, "order") || one.metadata.name == workload.as_str());
+    }
+    if let Some(month) = filter.month {
+        resources.retain(|one| one.spec["month"] == month.to_string());
+    }
+    let Some(organisation) = &filter.organisation else { return Ok(()) };
+    let is_own = |one: &Resource| one.spec["organisation"] == organisation.as_str();
+    let mut own = BTreeSet::new();
+    for kind in [Kind::Site, Kind::Workload] {
+        let all = client.list(kind).await?.value;
+        own.extend(all.into_iter().filter(&is_own).map(|one| (kind, one.metadata.name)));
+    }
+    let lies_there = |one: &Resource, kind: Kind, field: &str| {
+        one.spec[field].as_str().is_some_and(|name| own.contains(&(kind, name.to_owned())))
+    };
+    resources.retain(|one| {
+        let name = &one.metadata.name;
+        let parties = [&one.spec["customer"], &one.spec["provider"], &one.status["provider"]];
+        is_own(one)
+            || (matches!(one.kind, Kind::Order | Kind::Statement)
+                && parties.iter().any(|party| **party == organisation.as_str()))
+            || (matches!(one.kind, Kind::Organisation | Kind::Contact) && name == organisation.as_str())
+            || (one.kind == Kind::Placement && own.contains(&(Kind::Workload, name.clone())))
+            || lies_there(one, Kind::Site, "site")
+            || lies_there(one, Kind::Workload, "workload")
+    });
+    Ok(())
+}
+
+pub async fn list(app: &App, list: List) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    if list.watch {
+        return follow(app, &client, list.kind, None).await;
+    }
+    let read = client.list(list.kind).await?;
+    print_sorted(app, &client, list.kind, read, list.sort_by.as_deref()).await
+}
+
+/// Prints all resources of a kind.
+pub async fn print_list(app: &App, client: &Client, kind: Kind) -> Result<Exit, Failure> {
+    print_sorted(app, client, kind, client.list(kind).await?, None).await
+}
+
+/// Prints resources, sorted by a field if one is given.
+async fn print_sorted(
+    app: &App,
+    client: &Client,
+    kind: Kind,
+    mut read: Read<Vec<Resource>>,
+    field: Option<&str>,
+) -> Result<Exit, Failure> {
+    complete(client, kind, &mut read.value, read.age).await?;
+    field.into_iter().for_each(|field| sort(&mut read.value, field));
+    if app.output.is_csv() {
+        return order::show::print_csv(client, &read.value).await.map(|()| Exit::Ok);
+    }
+    if read.value.is_empty() && app.output.format() == Format::Table {
+        say(&t!("resource-empty", kind = kind.plural()));
+        return Ok(Exit::Ok);
+    }
+    app.output.resources(&read.value, read.index)?;
+    Ok(Exit::Ok)
+}
+
+/// Adds to resources what the state does not record. A stale state has an `age`, and statements do not count that time.
+async fn complete(client: &Client, kind: Kind, resources: &mut [Resource], age: Option<u64>) -> Result<(), Failure> {
+    note_silence(client, kind, resources).await;
+    let now = now().saturating_sub(age.unwrap_or(0));
+    resources.iter_mut().filter(|_| kind == Kind::Statement).try_for_each(|one| statement::refresh(one, now))
+}
+
+/// Marks sites, clusters, workloads and placements that do not answer. The state contains only their last report.
+async fn note_silence(client: &Client, kind: Kind, resources: &mut [Resource]) {
+    if resources.is_empty() || !matches!(kind, Kind::Site | Kind::Cluster | Kind::Workload | Kind::Placement) {
+        return;
+    }
+    let silences = Silences::ask(client).await;
+    let placements = if kind == Kind::Workload { client.all(Kind::Placement).await } else { Ok(Vec::new()) };
+    let placements = placements.unwrap_or_default().into_iter().map(|one| (one.metadata.name.clone(), one));
+    let placements: BTreeMap<String, Arc<Resource>> = placements.collect();
+    resources.iter_mut().for_each(|resource| silences.note(resource, |name| placements.get(name).cloned()));
+}
+
+/// Prints one resource.
+pub async fn print_one(app: &App, client: &Client, kind: Kind, name: &str) -> Result<Exit, Failure> {
+    let Some(mut read) = client.get(kind, name).await? else {
+        return Err(missing(client, kind, name).await);
+    };
+    complete(client, kind, std::slice::from_mut(&mut read.value), read.age).await?;
+    match app.output.format() {
+        Format::Csv => return order::show::print_csv(client, &[read.value]).await.map(|()| Exit::Ok),
+        Format::Json | Format::Yaml if kind == Kind::Order => order::show::unseal(client, &mut read.value).await?,
+        _ => {}
+    }
+    app.output.resource(&read.value)?;
+    Ok(Exit::Ok)
+}
+
+/// Prints resources as they are, then each one again when it changes, until Ctrl-C.
+async fn follow(app: &App, client: &Client, kind: Kind, name: Option<&str>) -> Result<Exit, Failure> {
+    let wanted = |found: &str| name.is_none_or(|name| name == found);
+    let each = |item| {
+        let resource = match item {
+            Watched::Resource(resource) => resource,
+            Watched::Change(event) if event.change == Happened::Deleted => {
+                if wanted(&event.resource.metadata.name) {
+                    app.output.item(&*event, || super::watch::line(&event, app.output.paint()))?;
+                }
+                return Ok(true);
+            }
+            Watched::Change(event) => Box::new(event.resource),
+            Watched::Live => return Ok(true),
+        };
+        if wanted(&resource.metadata.name) {
+            app.output.item(&*resource, || super::watch::row(&resource))?;
+        }
+        Ok(true)
+    };
+    let kinds = [kind];
+    tokio::select! {
+        ended = client.watch(&kinds, None, each) => ended?,
+        _ = tokio::signal::ctrl_c() => {}
+    }
+    Ok(Exit::Ok)
+}

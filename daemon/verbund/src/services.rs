@@ -1,0 +1,4 @@
+//! Commands about the catalogue and orders.
+
+pub mod order;
+pub mod portal;

@@ -1,0 +1,142 @@
+//! `verbund get clusters`, `verbund describe cluster`, `verbund cluster cordon` and `uncordon`: clusters with the
+//! measurements of their agents and their copies of workloads.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use clap::{Args, Subcommand};
+use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource};
+use verbund_model::resource::{Cluster, ClusterAddresses, CopyRole, Lease, Network, Placement};
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{ClusterName, Command, WrittenResource};
+use verbund_operations::changes::{change, cordon};
+use verbund_operations::documents::values;
+use verbund_operations::resource::missing;
+use verbund_operations::workloads::placing;
+use verbund_operations::workloads::silence::{self, Silences};
+use verbund_texts::t;
+use verbund_view::Table;
+use verbund_view::clusters::facts;
+
+use super::cluster_add::{ClusterAdd, ClusterEnrol};
+use super::drain::{ClusterDrain, ClusterUncordon};
+use crate::app::App;
+use crate::cli::Confirm;
+use crate::resources::get::print_list;
+
+/// `cluster`
+#[derive(Subcommand)]
+pub enum ClusterCommand {
+    Add(Box<ClusterAdd>),
+    Enrol(ClusterEnrol),
+    #[command(hide = true)]
+    List,
+    #[command(hide = true)]
+    Show {
+        #[arg(value_name = "CLUSTER")]
+        name: ClusterName,
+    },
+    Cordon {
+        #[arg(value_name = "CLUSTER")]
+        name: ClusterName,
+    },
+    Drain(ClusterDrain),
+    Uncordon(ClusterUncordon),
+    #[command(hide = true)]
+    Remove {
+        #[arg(value_name = "CLUSTER")]
+        name: ClusterName,
+        #[command(flatten)]
+        confirm: Confirm,
+    },
+}
+
+pub async fn run(app: &App, command: ClusterCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    match command {
+        ClusterCommand::Add(add) => super::cluster_add::run(app, *add).await,
+        ClusterCommand::Enrol(enrol) => super::cluster_add::enrol(app, enrol).await,
+        ClusterCommand::List => print_list(app, &client, Kind::Cluster).await,
+        ClusterCommand::Show { name } => show(app, &client, &name).await,
+        ClusterCommand::Cordon { name } => app.change(&client, cordon(name, true)).await,
+        ClusterCommand::Drain(drain) => super::drain::run(app, drain).await,
+        ClusterCommand::Uncordon(uncordon) => super::drain::uncordon(app, uncordon).await,
+        ClusterCommand::Remove { name, confirm } => {
+            app.confirm(&t!("confirm-remove-cluster", cluster = name.to_string()), confirm.yes)?;
+            let about = t!("about-remove-cluster", cluster = name.to_string());
+            app.change(&client, change(about, Command::RemoveCluster { name })).await
+        }
+    }
+}
+
+/// `update cluster`
+#[derive(Args)]
+pub struct UpdateCluster {
+    #[arg(value_name = "CLUSTER")]
+    pub name: ClusterName,
+    #[arg(long, value_name = "NETWORK=IP", required = true, value_parser = values::network_address)]
+    pub address: Vec<(Network, IpAddr)>,
+}
+
+pub async fn update_cluster(app: &App, args: UpdateCluster) -> Result<Exit, Failure> {
+    let UpdateCluster { name, address } = args;
+    let client = app.client()?;
+
+    let about = t!("about-cluster-addresses", cluster = name.to_string());
+    let mut all = ClusterAddresses { cluster: name, addresses: BTreeMap::new() };
+    for (network, address) in address {
+        all.addresses.entry(network).or_default().insert(address);
+    }
+    app.change(&client, change(about, Command::Apply { resource: WrittenResource::ClusterAddresses(all) })).await
+}
+
+async fn show(app: &App, client: &Client, name: &ClusterName) -> Result<Exit, Failure> {
+    let Some(read) = client.get(Kind::Cluster, name.as_str()).await? else {
+        return Err(missing(client, Kind::Cluster, name.as_str()).await);
+    };
+    let resource = read.value;
+    let lease = client.get(Kind::Lease, name.as_str()).await?.map(|read| read.value);
+    let placements = client.list(Kind::Placement).await?.value;
+    let mut copies = Vec::new();
+    for placement in &placements {
+        let placement: Placement = from_resource(placement)?;
+        if placement.copies.iter().any(|copy| copy.cluster == *name) {
+            copies.push(placement);
+        }
+    }
+    let held: Vec<_> = copies.iter().map(|placement| &placement.workload).collect();
+    let silences = Silences::ask(client).await;
+    let silence = silences.of_cluster(name).map(silence::value);
+    let value = json!({ "resource": resource, "lease": lease, "workloads": held, "silence": silence });
+    let text = screen(&resource, lease.as_ref(), &copies, &silences)?;
+    app.output.value(&value, || text)?;
+    Ok(Exit::Ok)
+}
+
+fn screen(
+    resource: &Resource,
+    lease: Option<&Resource>,
+    placements: &[Placement],
+    silences: &Silences,
+) -> Result<String, Failure> {
+    let cluster: Cluster = from_resource(resource)?;
+    let lease: Option<Lease> = lease.map(from_resource).transpose()?;
+    let mut text = facts(&cluster, lease.as_ref(), silences).render();
+    if !placements.is_empty() {
+        let mut table =
+            Table::new(vec![t!("column-workload"), t!("column-copy"), t!("column-epoch"), t!("column-state")]);
+        for placement in placements {
+            for copy in placement.copies.iter().filter(|copy| copy.cluster == cluster.name) {
+                let state =
+                    if copy.role == CopyRole::Standby { "-".to_owned() } else { placing::state(copy, silences) };
+                let name = placement.workload.to_string();
+                table.row(vec![name, placing::role(copy.role), copy.epoch.to_string(), state]);
+            }
+        }
+        text += &format!("\n{}", table.render());
+    }
+    Ok(text)
+}

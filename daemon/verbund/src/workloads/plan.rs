@@ -1,0 +1,154 @@
+//! `verbund plan`: shows what `verbund apply` would do with workloads, and prints the id with which exactly this plan
+//! can be applied.
+
+mod server;
+
+use std::path::Path;
+
+use clap::Args;
+use serde_json::{Value, json};
+use verbund_agent_core::claims;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::say;
+use verbund_machine::DryRun;
+use verbund_machine::planner::Lack;
+use verbund_model::resource::Waiting;
+use verbund_operations::documents::document::Origin;
+use verbund_operations::workloads::plan::{Planned, plan_one};
+use verbund_operations::workloads::volumes::Without;
+use verbund_operations::workloads::{apply, placing};
+use verbund_texts::t;
+use verbund_view::placements::difference;
+use verbund_view::{Paint, Tone};
+
+use super::apply::SecretsAmong;
+use super::workload::{Render, WorkloadCommand};
+use crate::app::App;
+use crate::output::print;
+
+/// Maximum number of changed fields in the output. The others are only counted.
+const SHOWN: usize = 40;
+
+/// `plan`
+#[derive(Args, Clone)]
+pub struct Plan {
+    #[command(flatten)]
+    pub of: Render,
+    #[command(flatten)]
+    pub secrets: SecretsAmong,
+    #[arg(long)]
+    pub server: bool,
+    #[arg(long, conflicts_with_all = ["server", "plain_secrets", "renew_secrets"])]
+    pub render: bool,
+}
+
+pub async fn run(app: &App, plan: Plan) -> Result<Exit, Failure> {
+    if plan.render {
+        return super::workload::run(app, WorkloadCommand::Render(plan.of)).await;
+    }
+    let documents = apply::in_files(&plan.of.files.files, plan.of.files.recursive)?;
+    let clusters = super::apply::clusters(app, &documents).await?;
+    let origin = Origin { directory: Path::new("."), organisation: plan.of.organisation.as_ref(), clusters: &clusters };
+    let (workloads, others) = apply::workloads(documents, origin, &mut say)?;
+    if others > 0 {
+        say(&t!("plan-others", count = others));
+    }
+    if workloads.is_empty() {
+        return Err(Failure::usage(t!("plan-nothing")));
+    }
+    let client = app.client()?;
+    let mut all = Vec::with_capacity(workloads.len());
+    for workload in &workloads {
+        all.push(plan_one(&client, workload, &plan.secrets.how(), plan.server, &mut say).await?);
+    }
+    let values: Vec<Value> = all.iter().map(value).collect();
+    app.output.value(&values, || all.iter().map(|one| screen(one, &plan, app.output.paint())).collect())?;
+    if app.output.format() == crate::output::Format::Table && all.len() > 1 {
+        print(&(t!("plan-each-alone") + "\n"))?;
+    }
+    Ok(verdict(&all))
+}
+
+fn value(one: &Planned) -> Value {
+    let fields: Vec<Value> =
+        one.fields.iter().map(|c| json!({ "field": c.field, "before": c.before, "after": c.after })).collect();
+    let mut value = json!({
+        "workload": one.workload.name, "plan": one.id, "index": one.dry.index, "fields": fields,
+        "before": one.before, "after": one.dry.plan.placement, "changed": one.dry.plan.changed,
+        "report": one.dry.plan.report, "closed": one.dry.closed, "secrets": one.secrets,
+        "volumesThatStay": claims::staying(&one.workload.spec),
+    });
+    if let Some(tried) = &one.server {
+        value["server"] = json!(tried);
+    }
+    value
+}
+
+fn not_placeable(dry: &DryRun) -> bool {
+    dry.plan.placement.waiting == Some(Waiting::NotPlaceable)
+        || dry.plan.placement.waiting.is_none() && dry.plan.report.lacks.contains(&Lack::Active)
+}
+
+fn verdict(all: &[Planned]) -> Exit {
+    if all.iter().any(|one| not_placeable(&one.dry)) {
+        Exit::NotPlaceable
+    } else if all.iter().any(|one| one.server.as_deref().is_some_and(server::refuses)) {
+        Exit::CheckFailed
+    } else if all.iter().any(|one| one.dry.plan.changed || !one.fields.is_empty()) {
+        Exit::Differences
+    } else {
+        Exit::Ok
+    }
+}
+
+fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
+    let (name, dry) = (one.workload.name.to_string(), &one.dry);
+    let mut text = paint.paint(Tone::Strong, &t!("plan-workload", workload = name.as_str())) + "\n";
+    for change in one.fields.iter().take(SHOWN) {
+        text += &format!("  {}\n", change.line());
+    }
+    if let Some(more) = one.fields.len().checked_sub(SHOWN).filter(|more| *more > 0) {
+        text += &format!("  {}\n", t!("plan-more", count = more));
+    }
+    if !dry.plan.changed {
+        let stays = if one.fields.is_empty() { t!("plan-stays") } else { t!("plan-place-stays") };
+        text += &format!("  {stays}\n");
+    }
+    for row in difference(one.before.as_ref(), &dry.plan.placement).painted(paint).lines() {
+        text += &format!("  {row}\n");
+    }
+    if let Some(waiting) = &dry.plan.placement.waiting {
+        text += &format!("  {}\n", paint.paint(Tone::Bad, &placing::waiting(waiting)));
+    }
+    if dry.plan.report.lacks.contains(&Lack::Standby) {
+        text += &format!("  {}\n", paint.paint(Tone::Warning, &t!("plan-no-standby")));
+    }
+    let is_explained = !dry.plan.report.clusters.is_empty();
+    if is_explained {
+        text += &format!("\n{}\n", super::why::screen(&dry.plan.report, paint));
+    }
+    let without = Without::of(&one.workload, one.before.as_ref(), &dry.plan.placement);
+    for line in without.iter().flat_map(|without| without.text().lines().map(str::to_owned).collect::<Vec<_>>()) {
+        text += &format!("  {}\n", paint.paint(Tone::Warning, &line));
+    }
+    if let Some(not_now) = &dry.closed {
+        text += &format!("  {}\n", paint.paint(Tone::Warning, &verbund_errors::refusal(not_now)));
+    }
+    for line in one.server.iter().flat_map(|tried| server::lines(tried, paint)) {
+        text += &format!("  {line}\n");
+    }
+    text += &format!("  {}\n", t!("plan-id", id = one.id.to_string(), index = dry.index));
+    if not_placeable(dry) {
+        // An older daemon gives no reasons.
+        return if is_explained { text } else { text + &format!("  {}\n", t!("plan-why", workload = name)) };
+    }
+    let flags = [
+        (without.is_some(), " --accept empty-volumes"),
+        (plan.secrets.plain_secrets, " --plain-secrets"),
+        (plan.secrets.renew_secrets, " --renew-secrets"),
+    ];
+    let flags: String = flags.into_iter().filter_map(|(said, flag)| said.then_some(flag)).collect();
+    let command = format!("verbund apply {}{flags} --plan {}", plan.of.files, one.id);
+    text + &format!("  {}\n", t!("plan-apply", command = command))
+}

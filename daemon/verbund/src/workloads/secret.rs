@@ -1,0 +1,253 @@
+//! `verbund secret`, `verbund get secrets` and `verbund describe secret`: secrets of workloads. Values are sealed in
+//! this process, for the sites that may run the workload.
+
+pub mod recipients;
+mod seal;
+
+use std::collections::BTreeSet;
+
+use clap::Subcommand;
+use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Change, Client, from_resource, say};
+use verbund_identity::Precondition;
+use verbund_model::resource::SealedSecret;
+use verbund_model::view::Kind;
+use verbund_model::{Command, SecretName, SiteName, WorkloadName};
+use verbund_operations::changes::change;
+use verbund_operations::members::former::Former;
+use verbund_operations::resource::none;
+use verbund_operations::workloads::secret::sites;
+use verbund_texts::{listed, t};
+use verbund_view::Table;
+use verbund_view::secrets::fingerprint;
+
+use self::seal::{SecretReseal, SecretSet};
+use crate::app::App;
+use crate::cli::Confirm;
+use crate::output::{Format, print};
+
+/// `secret`
+#[derive(Subcommand)]
+pub enum SecretCommand {
+    Set(SecretSet),
+    #[command(hide = true)]
+    List {
+        #[arg(long, value_name = "WORKLOAD")]
+        workload: Option<WorkloadName>,
+        #[arg(long)]
+        to_rotate: bool,
+    },
+    #[command(hide = true)]
+    Show {
+        #[arg(value_name = "SECRET")]
+        name: SecretName,
+        #[arg(long, value_name = "WORKLOAD")]
+        workload: WorkloadName,
+    },
+    Reseal(SecretReseal),
+    #[command(hide = true)]
+    Delete {
+        #[arg(value_name = "SECRET")]
+        name: SecretName,
+        #[arg(long, value_name = "WORKLOAD")]
+        workload: WorkloadName,
+        #[command(flatten)]
+        confirm: Confirm,
+    },
+}
+
+pub async fn run(app: &App, command: SecretCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    match command {
+        SecretCommand::Set(set) => seal::set(app, &client, set).await,
+        SecretCommand::Reseal(reseal) => match reseal.data_dir.clone() {
+            Some(directory) => seal::at_site(app, &client, &reseal, &directory).await,
+            None => seal::reseal(app, &client, reseal).await,
+        },
+        SecretCommand::List { workload, to_rotate } => list(app, &client, workload.as_ref(), to_rotate).await,
+        SecretCommand::Show { name, workload } => show(app, &client, &workload, &name).await,
+        SecretCommand::Delete { name, workload, confirm } => {
+            let what = format!("{workload}.{name}");
+            app.confirm(&t!("confirm-delete", what = format!("secrets/{what}")), confirm.yes)?;
+            let about = t!("about-delete-secret", secret = what);
+            let command = Command::DeleteSecret { workload, name };
+            app.change(&client, Change { precondition: Some(Precondition::Exists), ..change(about, command) }).await
+        }
+    }
+}
+
+/// A secret, and which excluded members know it.
+struct Known {
+    secret: SealedSecret,
+    /// Former members that could open it.
+    sites: Vec<SiteName>,
+    /// True if the organisation that chose the values was excluded.
+    former: bool,
+    /// True if that organisation is still the owner. Then nobody can change the values.
+    orphaned: bool,
+}
+
+impl Known {
+    /// `taken` contains the workloads whose owner is a member now.
+    fn of(secret: SealedSecret, former: &Former, taken: &BTreeSet<WorkloadName>) -> Self {
+        let sites = former.knowing(&secret).into_iter().cloned().collect();
+        let is_former = former.organisations.contains(&secret.organisation);
+        Self { sites, former: is_former, orphaned: is_former && !taken.contains(&secret.workload), secret }
+    }
+
+    fn is_known(&self) -> bool {
+        self.former || !self.sites.is_empty()
+    }
+
+    fn shown(&self) -> String {
+        let sites = self.sites.iter().map(ToString::to_string);
+        let owner = if self.orphaned { t!("secret-owner-excluded") } else { t!("secret-former-owner") };
+        listed(sites.chain(self.former.then_some(owner)))
+    }
+}
+
+/// Returns the workloads whose owner is a member. Reads them only if an organisation was excluded.
+async fn taken(client: &Client, former: &Former) -> Result<BTreeSet<WorkloadName>, Failure> {
+    let workloads = if former.organisations.is_empty() { Vec::new() } else { client.list(Kind::Workload).await?.value };
+    let owned = workloads.iter().filter(|workload| !former.owns(workload));
+    owned.map(|workload| Ok(workload.metadata.name.parse()?)).collect()
+}
+
+/// Lists all secrets, or only those that excluded members know. Returns a failed check if there are any of the latter.
+async fn list(app: &App, client: &Client, workload: Option<&WorkloadName>, to_rotate: bool) -> Result<Exit, Failure> {
+    let mut read = client.list(Kind::Secret).await?;
+    let former = Former::read(client).await?;
+    let taken = taken(client, &former).await?;
+    let mut rows: Vec<Known> = Vec::new();
+    let mut kept = Vec::new();
+    for resource in std::mem::take(&mut read.value) {
+        let known = Known::of(from_resource(&resource)?, &former, &taken);
+        if workload.is_none_or(|wanted| *wanted == known.secret.workload) && (!to_rotate || known.is_known()) {
+            rows.push(known);
+            kept.push(resource);
+        }
+    }
+    if app.output.format() != Format::Table {
+        app.output.resources(&kept, read.index)?;
+    } else if rows.is_empty() {
+        say(&if to_rotate { t!("secret-none-to-rotate") } else { t!("resource-empty", kind = Kind::Secret.plural()) });
+    } else {
+        print(&table(&rows).render())?;
+        to_do(&rows).iter().for_each(|text| say(text));
+    }
+    Ok(if to_rotate && rows.iter().any(Known::is_known) { Exit::CheckFailed } else { Exit::Ok })
+}
+
+/// Returns advice about the secrets that excluded members know.
+fn to_do(rows: &[Known]) -> Vec<String> {
+    let count = rows.iter().filter(|known| known.is_known() && !known.orphaned).count();
+    let orphaned: BTreeSet<&WorkloadName> =
+        rows.iter().filter(|known| known.orphaned).map(|known| &known.secret.workload).collect();
+    let rotate = (count > 0).then(|| t!("secret-to-rotate", count = count));
+    let delete = (!orphaned.is_empty()).then(|| t!("secret-orphaned", workloads = listed(orphaned)));
+    rotate.into_iter().chain(delete).collect()
+}
+
+fn table(rows: &[Known]) -> Table {
+    let mut table = Table::new(vec![
+        t!("column-workload"),
+        t!("column-secret"),
+        t!("column-revision"),
+        t!("column-keys"),
+        t!("column-recipients"),
+        t!("column-known-to-excluded"),
+    ]);
+    for known in rows {
+        let secret = &known.secret;
+        table.row(vec![
+            secret.workload.to_string(),
+            secret.name.to_string(),
+            secret.sealed.revision.to_string(),
+            listed(&secret.sealed.keys),
+            listed(secret.sealed.recipients.keys()),
+            known.shown(),
+        ]);
+    }
+    table
+}
+
+async fn show(app: &App, client: &Client, workload: &WorkloadName, name: &SecretName) -> Result<Exit, Failure> {
+    let full = format!("{workload}.{name}");
+    let Some(read) = client.get(Kind::Secret, &full).await? else { return Err(none(Kind::Secret, &full)) };
+    if app.output.format() != Format::Table {
+        app.output.resource(&read.value)?;
+        return Ok(Exit::Ok);
+    }
+    let former = Former::read(client).await?;
+    let known = Known::of(from_resource(&read.value)?, &former, &taken(client, &former).await?);
+    let (secret, all) = (&known.secret, sites(client).await?);
+    let mut table = Table::plain();
+    let mut row = |name: String, text: String| table.fact(name, text);
+    row(t!("column-workload"), secret.workload.to_string());
+    row(t!("column-secret"), secret.name.to_string());
+    row(t!("column-organisation"), secret.organisation.to_string());
+    row(t!("column-revision"), secret.sealed.revision.to_string());
+    row(t!("column-values-since"), secret.values_since.to_string());
+    row(t!("column-keys"), listed(&secret.sealed.keys));
+    row(t!("column-delegated"), if secret.delegated { t!("word-yes") } else { t!("word-no") });
+    row(t!("column-exposed"), listed(&secret.exposed));
+    row(t!("column-known-to-excluded"), known.shown());
+    let mut text = table.render();
+    let mut table = Table::new(vec![t!("column-site"), t!("column-sealing-key"), t!("column-can-open")]);
+    for (site, recipient) in &secret.sealed.recipients {
+        let found = all.iter().find(|found| found.name == *site);
+        let can_open = match found {
+            Some(found) if !found.standing.is_member() => t!("secret-excluded"),
+            Some(found) if found.sealing_key == recipient.key => t!("word-yes"),
+            _ => t!("secret-other-key"),
+        };
+        table.row(vec![site.to_string(), fingerprint(&recipient.key), can_open]);
+    }
+    text += &format!("\n{}", table.render());
+    print(&text)?;
+    if known.orphaned {
+        to_do(&[known]).iter().for_each(|text| say(text));
+    } else if known.is_known() {
+        say(&t!("secret-rotate-this", command = format!("verbund secret set {name} --workload {workload}")));
+    }
+    Ok(Exit::Ok)
+}
+
+/// Returns the result of sealing, for programs.
+fn outcome(secret: &str, revision: u64, to: &BTreeSet<SiteName>) -> serde_json::Value {
+    json!({ "secret": secret, "revision": revision, "recipients": to })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn secrets_known_to_excluded_members_are_marked() {
+        let former = Former { sites: ["ost".parse().unwrap()].into(), organisations: ["lgln".parse().unwrap()].into() };
+        let known = |organisation: &str, exposed: &[&str], taken: &[&str]| {
+            let sealed = json!({ "revision": 1, "keys": ["password"], "recipients": {}, "ciphertext": "AQ==" });
+            let secret = serde_json::from_value(json!({
+                "workload": "kfz", "name": "db", "organisation": organisation, "sealed": sealed, "valuesSince": 1,
+                "delegated": false, "exposed": exposed,
+            }));
+            Known::of(secret.unwrap(), &former, &taken.iter().map(|name| name.parse().unwrap()).collect())
+        };
+        let (own, orphan, safe) = (
+            known("dataport", &["nord", "ost"], &[]),
+            known("lgln", &["nord"], &[]),
+            known("dataport", &["nord"], &[]),
+        );
+        let taken = known("lgln", &["nord"], &["kfz"]);
+        assert!(taken.is_known() && taken.shown() == t!("secret-former-owner"), "{}", taken.shown());
+        assert_eq!(to_do(&[taken]), [t!("secret-to-rotate", count = 1_usize)]);
+        assert_eq!([own.is_known(), orphan.is_known(), safe.is_known()], [true, true, false]);
+        assert_eq!(own.shown(), "ost");
+        assert_eq!(orphan.shown(), t!("secret-owner-excluded"));
+        let texts = to_do(&[own, orphan, safe]);
+        assert_eq!(texts[0], t!("secret-to-rotate", count = 1_usize));
+        assert!(texts[1].contains("kfz") && texts[1].contains("verbund delete workload"), "{texts:?}");
+    }
+}

@@ -1,0 +1,160 @@
+//! `verbund create change`, `verbund create incident`, and `verbund close` for both: changes under which workloads
+//! move, and incidents.
+
+use clap::{Args, Subcommand};
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, say};
+use verbund_model::catalogue::ServiceOrder;
+use verbund_model::view::{Kind, Resource};
+use verbund_model::{Command, OrgName, TicketName, WorkloadName};
+use verbund_operations::cache::lists::Lists as _;
+use verbund_operations::changes::change as one;
+use verbund_operations::workloads::ticket::{awaits, is_open};
+use verbund_texts::t;
+
+use crate::app::App;
+use crate::resources::get::print_one;
+
+/// `change`: hidden commands of earlier releases.
+#[derive(Subcommand)]
+pub enum ChangeCommand {
+    List {
+        #[arg(long, value_name = "WORKLOAD")]
+        workload: Option<WorkloadName>,
+    },
+    Show {
+        #[arg(value_name = "CHANGE")]
+        name: TicketName,
+    },
+}
+
+/// `incident`: hidden commands of earlier releases.
+#[derive(Subcommand)]
+pub enum IncidentCommand {
+    List {
+        #[arg(long, value_name = "WORKLOAD")]
+        workload: Option<WorkloadName>,
+        #[arg(long)]
+        all: bool,
+    },
+    Show {
+        #[arg(value_name = "INCIDENT")]
+        name: TicketName,
+    },
+}
+
+pub async fn change(app: &App, command: ChangeCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    match command {
+        ChangeCommand::List { workload } => {
+            list(app, &client, Kind::Change, |change| is_of(change, workload.as_ref())).await
+        }
+        ChangeCommand::Show { name } => print_one(app, &client, Kind::Change, name.as_str()).await,
+    }
+}
+
+pub async fn incident(app: &App, command: IncidentCommand) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    match command {
+        IncidentCommand::List { workload, all } => {
+            let wanted = |incident: &Resource| is_of(incident, workload.as_ref()) && (all || is_open(incident));
+            list(app, &client, Kind::Incident, wanted).await
+        }
+        IncidentCommand::Show { name } => print_one(app, &client, Kind::Incident, name.as_str()).await,
+    }
+}
+
+/// `close change`
+#[derive(Args)]
+pub struct CloseChange {
+    #[arg(value_name = "CHANGE")]
+    pub name: TicketName,
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    pub review: String,
+}
+
+pub async fn close_change(app: &App, args: CloseChange) -> Result<Exit, Failure> {
+    let CloseChange { name, review } = args;
+    let client = app.client()?;
+    let about = t!("about-close-change", name = name.to_string());
+    app.change(&client, one(about, Command::CloseChange { name, review })).await
+}
+
+/// `close incident`
+#[derive(Args)]
+pub struct CloseIncident {
+    #[arg(value_name = "INCIDENT")]
+    pub name: TicketName,
+}
+
+pub async fn close_incident(app: &App, args: CloseIncident) -> Result<Exit, Failure> {
+    let CloseIncident { name } = args;
+    let client = app.client()?;
+    let about = t!("about-close-incident", name = name.to_string());
+    app.change(&client, one(about, Command::CloseIncident { name })).await
+}
+
+/// `create change`
+#[derive(Args)]
+pub struct CreateChange {
+    #[arg(value_name = "CHANGE")]
+    pub name: TicketName,
+    #[arg(long, value_name = "WORKLOAD")]
+    pub workload: WorkloadName,
+    #[arg(long, value_name = "TEXT")]
+    pub description: String,
+}
+
+pub async fn create_change(app: &App, args: CreateChange) -> Result<Exit, Failure> {
+    let CreateChange { name, workload, description } = args;
+    let client = app.client()?;
+    let about = t!("about-open-change", name = name.to_string());
+    app.change(&client, one(about, Command::OpenChange { name, workload, description })).await
+}
+
+/// `create incident`
+#[derive(Args)]
+pub struct CreateIncident {
+    #[arg(value_name = "INCIDENT")]
+    pub name: TicketName,
+    #[arg(long, value_name = "WORKLOAD")]
+    pub workload: WorkloadName,
+    #[arg(long, value_name = "TEXT")]
+    pub reason: String,
+    #[arg(long, value_name = "ORG")]
+    pub customer: Option<OrgName>,
+}
+
+pub async fn create_incident(app: &App, args: CreateIncident) -> Result<Exit, Failure> {
+    let CreateIncident { name, workload, reason, customer } = args;
+    let client = app.client()?;
+
+    let about = t!("about-open-incident", name = name.to_string());
+    let order = client.named::<ServiceOrder>(Kind::Order, workload.as_str()).await.ok().flatten();
+    let own = client.own_organisation().await.filter(|own| order.is_some_and(|order| order.customer == *own));
+    let customer = customer.or(own);
+    app.change(&client, one(about, Command::OpenIncident { name, workload, reason, customer })).await
+}
+
+fn is_of(resource: &Resource, workload: Option<&WorkloadName>) -> bool {
+    workload.is_none_or(|workload| resource.spec["workload"] == workload.as_str())
+}
+
+async fn list(app: &App, client: &Client, kind: Kind, wanted: impl Fn(&Resource) -> bool) -> Result<Exit, Failure> {
+    let mut read = client.list(kind).await?;
+    read.value.retain(|resource| wanted(resource));
+    if read.value.is_empty() && app.output.format() == crate::output::Format::Table {
+        say(&t!("resource-empty", kind = kind.plural()));
+        return Ok(Exit::Ok);
+    }
+    app.output.resources(&read.value, read.index)?;
+    if app.output.format() == crate::output::Format::Table {
+        for incident in &read.value {
+            if let Some(text) = awaits(incident) {
+                say(&format!("{}: {text}", incident.metadata.name));
+            }
+        }
+    }
+    Ok(Exit::Ok)
+}

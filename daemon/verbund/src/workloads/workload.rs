@@ -1,0 +1,255 @@
+//! `verbund get workloads`, `verbund describe workload`, `verbund update workload` and `verbund plan --render`:
+//! workloads and their placement.
+
+use std::path::Path;
+
+use clap::{Args, Subcommand};
+use serde_json::json;
+use verbund_client::exit::Exit;
+use verbund_client::failure::Failure;
+use verbund_client::{Client, from_resource, say};
+use verbund_model::resource::{Action, Placement, Workload};
+use verbund_model::view::{API_VERSION, Kind, Resource};
+use verbund_model::{ClusterName, Command, OrgName, WorkloadName};
+use verbund_operations::changes::change;
+use verbund_operations::documents::document::{self, Described, Origin};
+use verbund_operations::documents::yaml::text as yaml;
+use verbund_operations::members::proposal::federation;
+use verbund_operations::resource::none;
+use verbund_operations::workloads::progress::Goal;
+use verbund_operations::workloads::silence::Silences;
+use verbund_operations::workloads::unconfirmed::{Unconfirmed, unconfirmed};
+use verbund_operations::workloads::{apply, placing, ticket, volumes};
+use verbund_texts::t;
+use verbund_view::Table;
+use verbund_view::placements::copies;
+use verbund_view::workloads::{facts, mode};
+
+use super::apply::Files;
+use super::{data, progress};
+use crate::app::App;
+use crate::cli::Confirm;
+use crate::output::Format;
+
+/// `workload render`
+#[derive(Args, Clone)]
+pub struct Render {
+    #[command(flatten)]
+    pub files: Files,
+    #[arg(long = "org", value_name = "ORG")]
+    pub organisation: Option<OrgName>,
+}
+
+/// `workload`: hidden commands of earlier releases.
+#[derive(Subcommand)]
+pub enum WorkloadCommand {
+    List,
+    Show {
+        #[arg(value_name = "WORKLOAD")]
+        name: WorkloadName,
+        #[arg(short = 'w', long)]
+        watch: bool,
+    },
+    Render(Render),
+}
+
+pub async fn run(app: &App, command: WorkloadCommand) -> Result<Exit, Failure> {
+    match command {
+        WorkloadCommand::Render(of) => render(app, &of).await,
+        WorkloadCommand::List => {
+            let client = app.client()?;
+
+            list(app, &client).await
+        }
+        WorkloadCommand::Show { name, watch: false } => {
+            let client = app.client()?;
+            show(app, &client, &name).await
+        }
+        WorkloadCommand::Show { name, watch: true } => {
+            let client = app.client()?;
+            if client.get(Kind::Placement, name.as_str()).await?.is_none() {
+                return Err(none(Kind::Placement, name.as_str()));
+            }
+            progress::follow(app, &client, &name, None, Goal::Moved).await
+        }
+    }
+}
+
+/// `delete data`
+#[derive(Args)]
+pub struct DeleteData {
+    #[arg(value_name = "WORKLOAD")]
+    pub name: WorkloadName,
+    #[arg(long, value_name = "CLUSTER")]
+    pub cluster: ClusterName,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn delete_data(app: &App, args: DeleteData) -> Result<Exit, Failure> {
+    let DeleteData { name, cluster, confirm } = args;
+    data::clear(app, &name, &cluster, confirm.yes).await
+}
+
+/// `describe standby`
+#[derive(Args)]
+pub struct DescribeStandby {
+    #[arg(value_name = "WORKLOAD")]
+    pub name: WorkloadName,
+}
+
+pub async fn describe_standby(app: &App, args: DescribeStandby) -> Result<Exit, Failure> {
+    let DescribeStandby { name } = args;
+    super::standby::run(app, &name).await
+}
+
+/// `update workload`
+#[derive(Args)]
+pub struct UpdateWorkload {
+    #[arg(value_name = "WORKLOAD")]
+    pub name: WorkloadName,
+    #[arg(long = "org", alias = "to", value_name = "ORG")]
+    pub organisation: OrgName,
+    #[command(flatten)]
+    pub confirm: Confirm,
+}
+
+pub async fn update_workload(app: &App, args: UpdateWorkload) -> Result<Exit, Failure> {
+    let UpdateWorkload { name, organisation, confirm } = args;
+    hand_over(app, name, organisation, &confirm).await
+}
+
+/// Proposes another operator for the workload of an excluded organisation.
+async fn hand_over(app: &App, name: WorkloadName, to: OrgName, confirm: &Confirm) -> Result<Exit, Failure> {
+    let client = app.client()?;
+    let secrets = secrets_of(&client, &name).await?;
+    let (workload, organisation) = (name.to_string(), to.to_string());
+    let need = federation(&client).await?.coordinators.threshold;
+    let (of, to_whom) = (workload.as_str(), organisation.as_str());
+    say(&t!("hand-over-means", workload = of, organisation = to_whom, secrets = secrets, need = need));
+    app.confirm(&t!("confirm-hand-over"), confirm.yes)?;
+    let about = t!("about-hand-over", workload = workload, organisation = organisation);
+    let action = Action::HandOverWorkload { workload: name, organisation: to };
+    app.change(&client, change(about, Command::Propose { action })).await
+}
+
+/// Returns the number of a workload's secrets. Its operator decides which programs get them.
+pub async fn secrets_of(client: &Client, name: &WorkloadName) -> Result<usize, Failure> {
+    let secrets = client.list(Kind::Secret).await?.value;
+    Ok(secrets.iter().filter(|secret| secret.spec["workload"] == name.as_str()).count())
+}
+
+/// Prints workloads as they would be applied, with all manifests. Asks the federation only for the versions of its clusters,
+/// if there is a chart.
+async fn render(app: &App, of: &Render) -> Result<Exit, Failure> {
+    let documents = apply::in_files(&of.files.files, of.files.recursive)?;
+    // Rendering also works without the federation.
+    let clusters = super::apply::clusters(app, &documents).await.unwrap_or_else(|failure| {
+        say(&t!("chart-not-asked", reason = failure.to_string()));
+        Vec::new()
+    });
+    let origin = Origin { directory: Path::new("."), organisation: of.organisation.as_ref(), clusters: &clusters };
+    let (workloads, _) = apply::workloads(documents, origin, &mut say)?;
+    if workloads.is_empty() {
+        return Err(Failure::usage(t!("plan-nothing")));
+    }
+    for Described { workload, .. } in &workloads {
+        let document = json!({
+            "apiVersion": API_VERSION, "kind": Kind::Workload, "metadata": { "name": workload.name },
+            "spec": document::shown(workload),
+        });
+        let text = yaml(&document)?;
+        app.output.item(&document, || format!("---\n{text}"))?;
+    }
+    Ok(Exit::Ok)
+}
+
+/// Lists all workloads. The text output also shows where they run.
+async fn list(app: &App, client: &Client) -> Result<Exit, Failure> {
+    if app.output.format() != Format::Table {
+        return crate::resources::get::print_list(app, client, Kind::Workload).await;
+    }
+    let workloads = client.list(Kind::Workload).await?.value;
+    let placements = client.list(Kind::Placement).await?.value;
+    let silences = Silences::ask(client).await;
+    if workloads.is_empty() {
+        say(&t!("resource-empty", kind = Kind::Workload.plural()));
+        return Ok(Exit::Ok);
+    }
+    let mut table = Table::new(vec![
+        t!("column-name"),
+        t!("column-organisation"),
+        t!("column-mode"),
+        t!("column-priority"),
+        t!("column-runs"),
+    ]);
+    for resource in &workloads {
+        let workload: Workload = from_resource(resource)?;
+        let placed = placements.iter().find(|placed| placed.metadata.name == resource.metadata.name);
+        let placed: Option<Placement> = placed.map(from_resource).transpose()?;
+        let runs = placed.as_ref().map_or_else(|| t!("copy-none"), |placed| placing::line(placed, &silences));
+        let runs = if workload.deleting { t!("workload-deleting", runs = runs) } else { runs };
+        let (name, organisation) = (workload.name.to_string(), workload.organisation.to_string());
+        table.row(vec![name, organisation, mode(&workload.spec.mode), workload.spec.priority.to_string(), runs]);
+    }
+    crate::output::print(&table.render())?;
+    Ok(Exit::Ok)
+}
+
+async fn show(app: &App, client: &Client, name: &WorkloadName) -> Result<Exit, Failure> {
+    let read = client.get(Kind::Workload, name.as_str()).await?;
+    let resource = read.ok_or_else(|| none(Kind::Workload, name.as_str()))?.value;
+    let placement = placing::placement(client, name).await?;
+    let mut incidents = client.list(Kind::Incident).await?.value;
+    incidents.retain(|incident| incident.spec["workload"] == name.as_str() && ticket::is_open(incident));
+    let stopping = match &placement {
+        Some(placement) => unconfirmed(client, placement).await?,
+        None => Vec::new(),
+    };
+    let found = verbund_operations::workloads::data::everywhere(client, name).await;
+    let value = json!({
+        "resource": resource, "placement": placement, "unconfirmed": stopping, "incidents": incidents,
+        "data": found.as_ref().ok(),
+    });
+    let text = screen(&resource, placement.as_ref(), &Silences::ask(client).await, &stopping, &incidents)?
+        + &data::screen(name, &found);
+    app.output.value(&value, || text)?;
+    Ok(Exit::Ok)
+}
+
+fn screen(
+    resource: &Resource,
+    placement: Option<&Placement>,
+    silences: &Silences,
+    stopping: &[Unconfirmed],
+    incidents: &[Resource],
+) -> Result<String, Failure> {
+    let workload: Workload = from_resource(resource)?;
+    let mut text = facts(&workload, placement).render();
+    if let Some(placement) = placement {
+        text += &format!("\n{}", copies(placement, silences).render());
+        if let Some(waiting) = &placement.waiting {
+            text += &format!("{}\n", placing::waiting(waiting));
+        }
+    }
+    text += &volumes::note(&workload);
+    for copy in stopping {
+        text += &format!("{}\n", copy.text(&workload.name));
+    }
+    for incident in incidents {
+        let cell = |field: &str| incident.spec[field].as_str().unwrap_or("-").to_owned();
+        let (name, cluster) = (incident.metadata.name.clone(), cell("cluster"));
+        let mut row = Table::plain();
+        row.row(vec![t!(
+            "workload-incident",
+            name = name,
+            cluster = cluster,
+            reason = verbund_texts::happened(&cell("reason"))
+        )]);
+        text += &row.render();
+        if let Some(decision) = ticket::awaits(incident) {
+            text += &format!("  {decision}\n");
+        }
+    }
+    Ok(text)
+}
