@@ -5,6 +5,7 @@
 //!
 //! **Never in this crate**: names and flags of commands, tables, questions to the user, standard output.
 
+pub mod action;
 pub mod audit;
 pub mod cache;
 pub mod changes;

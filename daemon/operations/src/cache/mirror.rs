@@ -1,13 +1,12 @@
 //! A copy of resources that a watch keeps up to date, for processes that run for a long time.
 
-use parking_lot::{Mutex, RwLock};
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::sync::Arc;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use parking_lot::{Mutex, RwLock};
 use verbund_api::port::Consistency;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Watched, from_resource, now};

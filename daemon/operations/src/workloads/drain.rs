@@ -1,6 +1,6 @@
 //! Draining a cluster before maintenance, and bringing back what ran there.
 //!
-//! [`plan`] returns where each copy goes, and which ones stay and why. [`carry_out`] plans each copy again when its
+//! [`preview`] returns where each copy goes, and which ones stay and why. [`submit`] plans each copy again when its
 //! turn comes, so that an interrupted drain can continue.
 
 mod moving;
@@ -12,7 +12,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use moving::a_few;
-pub use moving::{bring_back, carry_out};
+pub use moving::{bring_back, submit};
 use narrowing::Departure;
 pub use narrowing::put_all_back;
 use serde::{Serialize, Serializer};
@@ -31,8 +31,9 @@ use verbund_model::{ClusterName, Command, OrgName, Refusal, SiteName, WorkloadNa
 use verbund_texts::t;
 
 use crate::cache::lists::runs_workloads;
-use crate::workloads::volumes::Without;
-use crate::workloads::{moves, placing, volumes, why};
+use crate::workloads::placing::PlacedWorkload;
+use crate::workloads::volumes::MissingVolumes;
+use crate::workloads::{placing, volumes, why};
 
 /// The maximum number of clusters that are listed for a copy without a place.
 const SHOWN: usize = 3;
@@ -62,7 +63,7 @@ pub struct CopyMove {
     pub to: Option<ClusterName>,
     /// The objects whose volumes start empty there.
     #[serde(rename = "startsEmpty", serialize_with = "objects")]
-    pub without: Option<Without>,
+    pub without: Option<MissingVolumes>,
     /// A translated text about what is unknown about its volumes.
     #[serde(skip)]
     pub unknown: Option<String>,
@@ -140,7 +141,7 @@ pub struct Agreement {
     pub start_empty: bool,
 }
 
-fn objects<S: Serializer>(without: &Option<Without>, serializer: S) -> Result<S::Ok, S::Error> {
+fn objects<S: Serializer>(without: &Option<MissingVolumes>, serializer: S) -> Result<S::Ok, S::Error> {
     without.as_ref().map(|without| &without.objects).serialize(serializer)
 }
 
@@ -232,7 +233,7 @@ impl CopyMove {
 }
 
 /// Plans what draining a cluster would do, and changes nothing. Fails if there is no such cluster.
-pub async fn plan(client: &Client, cluster: &ClusterName, agreed: &Agreement) -> Result<Drain, Failure> {
+pub async fn preview(client: &Client, cluster: &ClusterName, agreed: &Agreement) -> Result<Drain, Failure> {
     let survey = Survey::read(client, cluster).await?;
     let copies = survey.copies(&BTreeSet::new(), agreed).await?;
     let cordoned = survey.cluster.standing == ClusterStanding::Cordoned;
@@ -240,7 +241,7 @@ pub async fn plan(client: &Client, cluster: &ClusterName, agreed: &Agreement) ->
 }
 
 /// Returns the workloads that this person may move and that ran on the cluster before they were last moved.
-pub async fn moved_away(client: &Client, cluster: &ClusterName) -> Result<Vec<moves::Known>, Failure> {
+pub async fn moved_away(client: &Client, cluster: &ClusterName) -> Result<Vec<PlacedWorkload>, Failure> {
     let Some(own) = operated(client).await? else { return Ok(Vec::new()) };
     let mut found = Vec::new();
     for placement in read_all::<Placement>(client, Kind::Placement).await? {
@@ -250,7 +251,7 @@ pub async fn moved_away(client: &Client, cluster: &ClusterName) -> Result<Vec<mo
         let Some(read) = client.get(Kind::Workload, placement.workload.as_str()).await? else { continue };
         let workload: Workload = from_resource(&read.value)?;
         if workload.organisation == own && !workload.deleting {
-            found.push((workload, Some(placement)));
+            found.push(PlacedWorkload { workload, placement: Some(placement) });
         }
     }
     Ok(found)
@@ -353,12 +354,12 @@ impl<'a> Survey<'a> {
             copy.to = before.target.filter(|target| target != here);
             return Ok(Some(Planned { copy, priority, step: None }));
         }
-        let known = (workload, Some(before));
+        let placed = PlacedWorkload { workload, placement: Some(before) };
         let mut step = None;
-        match self.way(&known, version, role, agreed).await {
+        match self.way(&placed, version, role, agreed).await {
             Ok(Some(way)) => {
                 copy.to = Some(way.to);
-                copy.without = moves::without(client, &known, &way.dry, &|_| ()).await;
+                copy.without = MissingVolumes::read(client, &placed, &way.dry.plan.placement).await;
                 copy.stays = match way.dry.closed {
                     _ if self.own.as_ref() != Some(&copy.organisation) => Some(Obstacle::Foreign),
                     Some(refusal) if agreed.emergency.is_none() => Some(Obstacle::NotNow { refusal }),
@@ -376,12 +377,12 @@ impl<'a> Survey<'a> {
     /// a single active copy, or another cluster at the same site for one of several copies.
     async fn way(
         &self,
-        known: &moves::Known,
+        placed: &PlacedWorkload,
         version: u64,
         role: CopyRole,
         agreed: &Agreement,
     ) -> Result<Option<Way>, Failure> {
-        let (workload, Some(before)) = known else { return Ok(None) };
+        let PlacedWorkload { workload, placement: Some(before) } = placed else { return Ok(None) };
         let several = matches!(workload.spec.mode, Mode::Parallel { copies } if copies > 1);
         if role == CopyRole::Active && !several {
             let found =

@@ -7,8 +7,8 @@ use verbund_model::resource::{CopyPhase, CopyRole, Millis, Mode, PlacedCopy, Pla
 use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{t, utc};
 
-use crate::workloads::moves::Known;
 use crate::workloads::outage::Outage;
+use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::progress::{Goal, settled};
 
 #[derive(Debug, Serialize)]
@@ -64,7 +64,8 @@ fn active(placement: Option<&Placement>) -> Vec<ClusterName> {
 
 impl Report {
     /// Creates the report of a drill that was logged at `began`, before anything is observed.
-    pub fn new((workload, before): &Known, dry: &DryRun, began: Millis) -> Self {
+    pub fn new(before: &PlacedWorkload, dry: &DryRun, began: Millis) -> Self {
+        let PlacedWorkload { workload, placement: before } = before;
         let (after, from) = (dry.plan.placement.clone(), active(before.as_ref()));
         let to = after.target.clone();
         let to = to.or_else(|| active(Some(&after)).into_iter().find(|cluster| !from.contains(cluster)));

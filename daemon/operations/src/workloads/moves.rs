@@ -1,182 +1,265 @@
-//! Information for the user before a workload is moved.
+//! Moves of a workload: `move`, `failover` and `drill`. [`preview`] says what a move does and risks, and [`submit`] starts
+//! it. `Preview::of` decides the effects and risks; `facts` reads the state for it.
+
+mod facts;
+#[cfg(test)]
+mod tests;
 
 use verbund_agent_core::claims::{self, Way};
 use verbund_client::failure::Failure;
-use verbund_client::{Client, Move, from_resource};
+use verbund_client::{Change, Client, Move};
 use verbund_machine::DryRun;
-use verbund_machine::planner::Report;
-use verbund_model::phrase::ToPhrase as _;
-use verbund_model::resource::{Cluster, CopyRole, Lease, Mode, Placement, Presence, Workload};
-use verbund_model::view::Kind;
-use verbund_model::{ClusterName, WorkloadName};
+use verbund_model::resource::{CopyRole, Mode, Placement, Workload};
+use verbund_model::{Accepted, ClusterName, Command, Refusal, WorkloadName};
 use verbund_texts::{listed, t};
 
+use self::facts::Facts;
+pub use self::facts::targets;
+use crate::action::{self, Loss, SubmitError};
+use crate::changes::change;
 use crate::workloads::database::Successor;
-use crate::workloads::volumes::Without;
-use crate::workloads::{database, placing, volumes, why};
+use crate::workloads::placing::PlacedWorkload;
+use crate::workloads::volumes::{self, MissingVolumes};
 
-/// A workload and its placement.
-pub type Known = (Workload, Option<Placement>);
+const KINDS: [Move; 4] = [Move::Relocate, Move::Failback, Move::Failover, Move::Drill];
 
-/// Reads a workload and its placement.
-pub async fn known(client: &Client, name: &WorkloadName) -> Result<Known, Failure> {
-    Ok((placing::workload(client, name).await?, placing::placement(client, name).await?))
+/// A move that a user asks for.
+#[derive(Clone, Debug)]
+pub struct Request {
+    pub workload: WorkloadName,
+    pub how: Move,
+    /// [`Move::Relocate`] needs it. A failover without it goes where the workload fits.
+    pub to: Option<ClusterName>,
+    /// Why a planned move cannot wait for a maintenance window.
+    pub emergency: Option<String>,
 }
 
-/// Returns the volumes without whose content the workload would start, if there are any. `tell` receives a message if
-/// sealed manifests may claim further volumes.
-pub async fn without(
-    client: &Client,
-    (workload, before): &Known,
-    dry: &DryRun,
-    tell: &(dyn Fn(&str) + Sync),
-) -> Option<Without> {
-    volumes::sealed(workload).iter().for_each(|text| tell(text));
-    let without = Without::of(workload, before.as_ref(), &dry.plan.placement)?;
-    Some(without.look(client, &workload.name).await)
+/// What a move would do.
+#[derive(Debug)]
+pub struct Preview {
+    request: Request,
+    pub before: PlacedWorkload,
+    /// The first step. `None` if the workload is already placed at the target, and only waits there for its last rows.
+    pub plan: Option<DryRun>,
+    /// The placement at the end of the move. `None` if the site does not tell.
+    pub after: Option<Placement>,
+    pub effects: Vec<Effect>,
+    pub risks: Vec<Risk>,
 }
 
-/// Returns a warning if a workload demands a standby, and runs without one in this placement.
-#[must_use]
-pub fn lacks_standby(workload: &Workload, after: &Placement) -> Option<String> {
-    let has = |role| after.copies.iter().any(|copy| copy.role == role);
-    let lacks = workload.spec.standby.is_some() && has(CopyRole::Active) && !has(CopyRole::Standby);
-    lacks.then(|| t!("move-no-standby", workload = workload.name.to_string()))
+/// A consequence of a move that needs no warning.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// The standby is on this cluster afterwards.
+    Standby(ClusterName),
+    /// A planned move. Verbund cannot check the objects in `unchecked`, which the application replicates itself.
+    HandsOver { stops_first: bool, unchecked: Vec<String> },
+    /// The workload continues on a database that has every row.
+    AllRows(Successor),
+    /// A failover of a workload that replicates its data itself, with this RPO in seconds.
+    Rpo(u32),
+    /// No maintenance window is open, so the move is an emergency change.
+    Emergency,
 }
 
-/// Returns a warning for each workload that could not start on its standby, for example because it has grown. Each check
-/// costs a plan, so it checks only the first workloads.
-pub async fn unfit_standbys(client: &Client, workloads: impl IntoIterator<Item = WorkloadName>) -> Vec<String> {
-    const CHECKED: usize = 20;
-    let mut all = Vec::new();
-    for workload in workloads.into_iter().take(CHECKED) {
-        all.extend(client.why(&workload).await.ok().and_then(|report| unfit_standby(&report.value)));
-    }
-    all
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Risk {
+    /// A failover leaves copies on these clusters, which are not lost and may still accept writes.
+    CopyMayRun(Vec<ClusterName>),
+    /// The workload continues on a database that may lack rows.
+    MissingRows(Successor),
+    MissingVolumes(MissingVolumes),
+    /// These sealed manifests may claim further volumes.
+    SealedManifests(String),
+    /// The workload demands a standby, and has none afterwards.
+    NoStandby(WorkloadName),
 }
 
-fn unfit_standby(report: &Report) -> Option<String> {
-    let standby = report.clusters.iter().find(|one| one.holds == Some(CopyRole::Standby))?;
-    let reasons: Vec<String> = why::failed(standby).map(|one| verbund_errors::phrase(&one.to_phrase())).collect();
-    let (workload, cluster) = (report.workload.to_string(), standby.cluster.to_string());
-    (!reasons.is_empty())
-        .then(|| t!("standby-outgrown", workload = workload, cluster = cluster, reasons = reasons.join(" ")))
-}
-
-/// Describes the standby at the end of a move. Returns `None` if the workload demands none, or if the site does not tell.
-pub async fn standby_after(
-    client: &Client,
-    workload: &Workload,
-    how: Move,
-    to: Option<&ClusterName>,
-) -> Option<String> {
-    workload.spec.standby?;
-    let after = client.end_of_move(&workload.name, how, to).await.filter(|after| after.target.is_none())?;
-    let standby = after.copies.iter().find(|copy| copy.role == CopyRole::Standby);
-    standby
-        .map(|copy| t!("move-standby", cluster = copy.cluster.to_string()))
-        .or_else(|| lacks_standby(workload, &after))
-}
-
-/// Returns the database on which a workload would continue after a failover, if it has one.
-pub async fn successor(client: &Client, workload: &Workload, dry: &DryRun) -> Result<Option<Successor>, Failure> {
-    let replication = database::replication(client, workload).await?;
-    Ok(replication.and_then(|replication| Successor::of(&replication, &dry.plan.placement)))
-}
-
-/// Describes what may be lost if the move does not wait for the old copy.
-pub fn losses(
-    workload: &Workload,
-    alive: &[String],
-    without: Option<&Without>,
-    successor: Option<&Successor>,
-) -> String {
-    let left = match (without, successor) {
-        (Some(without), Some(successor)) => format!("{}\n{}", successor.text(), without.text()),
-        (Some(without), None) => without.text(),
-        (None, Some(successor)) => successor.text(),
-        (None, None) if workload.spec.rpo == 0 => t!("failover-rpo-none"),
-        (None, None) => t!("failover-rpo", seconds = workload.spec.rpo),
-    };
-    if alive.is_empty() { left } else { format!("{} {left}", t!("failover-may-run", clusters = alive.join(", "))) }
-}
-
-/// Returns the clusters with an active copy that may still be running. Its site is not lost, and the lease that it
-/// needs has not ended.
-pub async fn alive(client: &Client, placement: Option<&Placement>) -> Result<Vec<String>, Failure> {
-    let mut alive = Vec::new();
-    let copies = placement.map_or(&[][..], |placement| &placement.copies);
-    for copy in copies.iter().filter(|copy| copy.role == CopyRole::Active) {
-        let name = copy.cluster.as_str();
-        let Some(cluster) = client.get(Kind::Cluster, name).await? else { continue };
-        let cluster: Cluster = from_resource(&cluster.value)?;
-        let presence = client.get(Kind::Presence, cluster.site.as_str()).await?;
-        let lost = match presence {
-            Some(read) => from_resource::<Presence>(&read.value)?.lost,
-            None => false,
-        };
-        let lease = client.get(Kind::Lease, name).await?;
-        let ended = match lease {
-            Some(read) if copy.generation > 0 => {
-                let lease: Lease = from_resource(&read.value)?;
-                !lease.open || lease.generation > copy.generation
-            }
-            _ => false,
-        };
-        if !lost && !ended {
-            alive.push(name.to_owned());
+impl action::Risk for Risk {
+    fn loss(&self) -> Option<Loss> {
+        match self {
+            Self::CopyMayRun(_) | Self::MissingRows(_) => Some(Loss::DataLoss),
+            Self::MissingVolumes(_) => Some(Loss::EmptyVolumes),
+            Self::NoStandby(_) => Some(Loss::NoStandby),
+            Self::SealedManifests(_) => None,
         }
     }
-    Ok(alive)
+
+    fn text(&self) -> String {
+        match self {
+            Self::CopyMayRun(clusters) => t!("failover-may-run", clusters = listed(clusters)),
+            Self::MissingRows(successor) => successor.text(),
+            Self::MissingVolumes(volumes) => volumes.text(),
+            Self::SealedManifests(secrets) => t!("volumes-sealed", secrets = secrets.as_str()),
+            Self::NoStandby(workload) => t!("move-no-standby", workload = workload.to_string()),
+        }
+    }
 }
 
-/// Describes the order in which copies start and stop in a planned move. It promises nothing for data that the
-/// application replicates itself.
+impl Effect {
+    #[must_use]
+    pub fn text(&self) -> String {
+        match self {
+            Self::Standby(cluster) => t!("move-standby", cluster = cluster.to_string()),
+            Self::HandsOver { stops_first, unchecked } => {
+                let order = if *stops_first { t!("move-stops-first") } else { t!("move-overlaps") };
+                if unchecked.is_empty() {
+                    return t!("move-loses-nothing", order = order);
+                }
+                t!("move-unchecked", order = order, objects = listed(unchecked))
+            }
+            Self::AllRows(successor) => successor.text(),
+            Self::Rpo(0) => t!("failover-rpo-none"),
+            Self::Rpo(seconds) => t!("failover-rpo", seconds = *seconds),
+            Self::Emergency => t!("move-emergency"),
+        }
+    }
+}
+
+/// The reason why a move cannot start, whatever the user accepts.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Impossible {
+    /// Every site where the workload runs is lost. A lost copy can neither stop properly nor hand over its work.
+    SitesLost(WorkloadName),
+    NoTarget,
+    UnknownKind(String),
+    /// No maintenance window is open, and the move is not an emergency.
+    NotNow(Box<Refusal>),
+}
+
+impl From<Impossible> for Failure {
+    fn from(impossible: Impossible) -> Self {
+        match impossible {
+            Impossible::SitesLost(workload) => Self::new(t!("move-lost", workload = workload.to_string()))
+                .remedy(t!("move-lost-remedy", command = format!("verbund failover {workload}"))),
+            Impossible::NoTarget => Self::usage(t!("move-no-target")),
+            Impossible::UnknownKind(name) => {
+                Self::usage(t!("move-unknown-kind", name = name, kinds = listed(KINDS.map(Move::as_str))))
+            }
+            Impossible::NotNow(refusal) => {
+                Self::new(verbund_errors::refusal(&refusal)).remedy(t!("client-not-now-remedy"))
+            }
+        }
+    }
+}
+
+/// Returns the kind of move with this name.
+pub fn kind(name: &str) -> Result<Move, Impossible> {
+    KINDS.into_iter().find(|how| how.as_str() == name).ok_or_else(|| Impossible::UnknownKind(name.to_owned()))
+}
+
+/// Plans a move, and changes nothing. Fails if the move is impossible.
+pub async fn preview(client: &Client, request: Request) -> Result<Preview, Failure> {
+    let mut facts = Facts::read(client, &request.workload).await?;
+    facts.check(&request)?;
+
+    facts.plan(client, &request).await?;
+    Ok(Preview::of(request, facts))
+}
+
+/// Starts the move. Fails if a risk is not accepted, or if the move has to wait for a maintenance window.
+pub async fn submit(client: &Client, preview: &Preview, accepted: &[Loss]) -> Result<Accepted, SubmitError<Risk>> {
+    Ok(client.write_if(preview.change(accepted)?).await?)
+}
+
+impl Preview {
+    fn of(request: Request, facts: Facts) -> Self {
+        let (mut effects, mut risks) = (Vec::new(), Vec::new());
+        let workload = &facts.before.workload;
+
+        if request.how == Move::Failover {
+            let is_left = |cluster: &&ClusterName| request.to.as_ref() != Some(cluster);
+            let left: Vec<ClusterName> = facts.running.iter().filter(is_left).cloned().collect();
+            risks.extend((!left.is_empty()).then_some(Risk::CopyMayRun(left)));
+
+            match facts.successor(&request) {
+                Some(successor) if successor.loses_rows() => risks.push(Risk::MissingRows(successor)),
+                Some(successor) => effects.push(Effect::AllRows(successor)),
+                None if facts.volumes.is_none() => effects.push(Effect::Rpo(workload.spec.rpo)),
+                None => {}
+            }
+        } else if facts.volumes.is_none() {
+            effects.push(hand_over(workload));
+        }
+
+        risks.extend(facts.volumes.map(Risk::MissingVolumes));
+        risks.extend(volumes::unseen(workload).map(Risk::SealedManifests));
+
+        // A placement with a target is still under way, and gets its standby later.
+        if let Some(after) = facts.after.as_ref().filter(|after| after.target.is_none()) {
+            let standby = after.copies.iter().find(|copy| copy.role == CopyRole::Standby);
+            effects.extend(standby.map(|copy| Effect::Standby(copy.cluster.clone())));
+            risks.extend(no_standby(workload, after));
+        }
+
+        let is_closed = facts.plan.as_ref().is_some_and(|plan| plan.closed.is_some());
+        if is_closed && request.emergency.is_some() {
+            effects.push(Effect::Emergency);
+        }
+
+        Self { request, before: facts.before, plan: facts.plan, after: facts.after, effects, risks }
+    }
+
+    #[must_use]
+    pub fn missing_volumes(&self) -> Option<&MissingVolumes> {
+        self.risks.iter().find_map(|risk| match risk {
+            Risk::MissingVolumes(volumes) => Some(volumes),
+            _ => None,
+        })
+    }
+
+    /// Returns why the move has to wait for a maintenance window, and until when.
+    #[must_use]
+    pub fn not_now(&self) -> Option<&Refusal> {
+        let may_wait = self.request.how != Move::Failover && self.request.emergency.is_none();
+        self.plan.as_ref()?.closed.as_ref().filter(|_| may_wait)
+    }
+
+    /// Returns the change that starts the move. Fails like [`submit`], so that a caller can stop before it asks the user.
+    pub fn change(&self, accepted: &[Loss]) -> Result<Change, SubmitError<Risk>> {
+        if let Some(refusal) = self.not_now() {
+            return Err(Failure::from(Impossible::NotNow(Box::new(refusal.clone()))).into());
+        }
+        action::check(&self.risks, accepted)?;
+
+        let Request { workload, how, to, emergency } = self.request.clone();
+        let command = match how {
+            Move::Failover => Command::Failover { workload, to, accept_loss: accepted.contains(&Loss::DataLoss) },
+            Move::Relocate => {
+                let to = to.ok_or_else(|| Failure::from(Impossible::NoTarget))?;
+                Command::Relocate { workload, to, emergency }
+            }
+            Move::Failback => Command::Failback { workload, emergency },
+            Move::Drill => Command::StartDrill { workload, emergency },
+        };
+        Ok(change(self.about(), command))
+    }
+
+    /// Names the move in messages about it.
+    #[must_use]
+    pub fn about(&self) -> String {
+        let workload = self.request.workload.to_string();
+        match self.request.how {
+            Move::Failover => t!("about-failover", workload = workload),
+            Move::Relocate => t!("about-relocate", workload = workload, cluster = listed(&self.request.to)),
+            Move::Failback => t!("about-failback", workload = workload),
+            Move::Drill => t!("about-drill", workload = workload),
+        }
+    }
+}
+
+/// Returns the risk of a workload that demands a standby, and runs without one in this placement.
 #[must_use]
-pub fn order_of_copies(workload: &Workload) -> String {
-    let order = match workload.spec.mode {
-        Mode::Parallel { .. } => t!("move-overlaps"),
-        Mode::Exclusive { .. } => t!("move-stops-first"),
-    };
-    let mut own = claims::of(&workload.spec);
-    own.retain(|claim| claim.way == Some(Way::Replicated));
-    if own.is_empty() {
-        return t!("move-loses-nothing", order = order);
-    }
-    t!("move-unchecked", order = order, objects = listed(own.iter().map(|claim| &claim.object)))
+pub fn no_standby(workload: &Workload, placement: &Placement) -> Option<Risk> {
+    let has = |role| placement.copies.iter().any(|copy| copy.role == role);
+    let lacks = workload.spec.standby.is_some() && has(CopyRole::Active) && !has(CopyRole::Standby);
+    lacks.then(|| Risk::NoStandby(workload.name.clone()))
 }
 
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-    use crate::workloads::database::tests::{cluster, workload as with_database};
-
-    fn workload(rpo: u32) -> Workload {
-        serde_json::from_value(json!({
-            "name": "kfz", "organisation": "dataport", "customer": null, "deleting": false, "spec": {
-                "requirements": { "zone": "internal", "schutzbedarf": "normal", "confidentiality": "internal",
-                    "stage": "production", "amounts": {} },
-                "mode": { "exclusive": { "fence": "guard" } }, "stopBudget": 2000, "rpo": rpo, "failover": "ask",
-                "manifests": [] },
-        }))
-        .unwrap()
-    }
-
-    #[test]
-    fn losses_name_rpo_and_running_copies() {
-        assert!(losses(&workload(30), &[], None, None).contains("30"));
-        let text = losses(&workload(0), &["nord".to_owned()], None, None);
-        assert!(text.contains("nord") && text.contains(&t!("failover-rpo-none")), "{text}");
-    }
-
-    #[test]
-    fn move_promises_nothing_for_data_that_the_application_replicates() {
-        let files = serde_json::json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim",
-            "metadata": { "name": "files", "annotations": { "verbund.de/data": "replicated" } } });
-        assert!(order_of_copies(&with_database(&[cluster("db")])).contains("No data is lost"));
-        let text = order_of_copies(&with_database(&[cluster("db"), files]));
-        assert!(!text.contains("No data is lost") && text.contains("PersistentVolumeClaim files"), "{text}");
+fn hand_over(workload: &Workload) -> Effect {
+    let replicated = claims::of(&workload.spec).into_iter().filter(|claim| claim.way == Some(Way::Replicated));
+    Effect::HandsOver {
+        stops_first: matches!(workload.spec.mode, Mode::Exclusive { .. }),
+        unchecked: replicated.map(|claim| claim.object).collect(),
     }
 }

@@ -13,6 +13,24 @@ use verbund_texts::t;
 use crate::workloads::silence;
 use crate::workloads::silence::Silences;
 
+#[derive(Debug)]
+pub struct PlacedWorkload {
+    pub workload: Workload,
+    /// `None` if the workload has never run.
+    pub placement: Option<Placement>,
+}
+
+impl PlacedWorkload {
+    /// Reads a workload and its placement. Fails if the workload does not exist.
+    pub async fn read(client: &Client, name: &WorkloadName) -> Result<Self, Failure> {
+        Ok(Self { workload: workload(client, name).await?, placement: placement(client, name).await? })
+    }
+
+    pub fn active_copies(&self) -> impl Iterator<Item = &PlacedCopy> {
+        self.placement.iter().flat_map(|placement| &placement.copies).filter(|copy| copy.role == CopyRole::Active)
+    }
+}
+
 /// Returns the placement of a workload, or `None` if it has never run.
 pub async fn placement(client: &Client, name: &WorkloadName) -> Result<Option<Placement>, Failure> {
     client.get(Kind::Placement, name.as_str()).await?.map(|read| from_resource(&read.value)).transpose()

@@ -5,6 +5,7 @@ mod certificates;
 mod check;
 mod facts;
 mod name_servers;
+pub mod outgrown;
 #[cfg(test)]
 mod tests;
 

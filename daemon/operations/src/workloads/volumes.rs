@@ -3,12 +3,13 @@
 use verbund_agent_core::{WorkloadData, claims};
 use verbund_client::Client;
 use verbund_client::failure::Failure;
+use verbund_model::ClusterName;
 use verbund_model::resource::{CopyRole, FailoverAuthority, PlacedCopy, Placement, Workload};
-use verbund_model::{ClusterName, WorkloadName};
 use verbund_texts::{listed, t};
 
 use crate::documents::document::Described;
 use crate::workloads::apply::SecretsAmong;
+use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::prepare::{holds_only_secrets, ready};
 use crate::workloads::{data, placing};
 
@@ -59,8 +60,8 @@ pub fn note(workload: &Workload) -> String {
 }
 
 /// A workload that would start elsewhere without the content of its volumes.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Without {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MissingVolumes {
     pub workload: String,
     /// The objects that claim the volumes.
     pub objects: String,
@@ -72,7 +73,7 @@ pub struct Without {
     there: Vec<String>,
 }
 
-impl Without {
+impl MissingVolumes {
     /// Returns how a plan affects the volumes. Returns `None` if no copy starts elsewhere, or if the workload's author
     /// has declared what happens to the data there.
     pub fn of(workload: &Workload, before: Option<&Placement>, after: &Placement) -> Option<Self> {
@@ -107,22 +108,23 @@ impl Without {
         format!("{stays}\n{}", t!("volumes-start-empty", clusters = place))
     }
 
-    /// Asks the agents at the new places which data they have.
-    pub async fn look(mut self, client: &Client, workload: &WorkloadName) -> Self {
-        for cluster in &self.to {
-            let found = data::at(client, workload, cluster).await;
-            self.there.push(there(cluster, found.as_ref()));
+    /// Like [`Self::of`], and asks the agents at the new places which data they have.
+    pub async fn read(client: &Client, before: &PlacedWorkload, after: &Placement) -> Option<Self> {
+        let mut missing = Self::of(&before.workload, before.placement.as_ref(), after)?;
+        for cluster in &missing.to {
+            let found = data::at(client, &before.workload.name, cluster).await;
+            missing.there.push(there(cluster, found.as_ref()));
         }
-        self
+        Some(missing)
     }
 }
 
-/// Returns what applying a workload means for its volumes, or `None` as [`Without::of`] does. Fails if no plan can be made.
+/// Returns what applying a workload means for its volumes, or `None` as [`MissingVolumes::of`] does. Fails if no plan can be made.
 pub async fn applied(
     client: &Client,
     described: &Described,
     secrets: &SecretsAmong,
-) -> Result<Option<Without>, Failure> {
+) -> Result<Option<MissingVolumes>, Failure> {
     let workload = &described.workload;
     if staying(workload).is_none() {
         return Ok(None);
@@ -131,7 +133,7 @@ pub async fn applied(
     // The Secrets among its manifests are left out, because a plan is requested unencrypted.
     let planned = ready(client, described, secrets).await?.planned();
     let after = client.plan(&planned).await?.value.plan.placement;
-    Ok(Without::of(workload, Some(&before), &after))
+    Ok(MissingVolumes::of(workload, Some(&before), &after))
 }
 
 /// Describes the data that a workload finds on a cluster instead of its latest content.
@@ -241,8 +243,9 @@ mod tests {
     #[test]
     fn workload_starts_elsewhere_without_its_volumes() {
         let before = placed(&[("nord", "active", 3), ("sued", "standby", 0)], Value::Null);
-        let of = |way: Option<&str>, after: &Placement| Without::of(&workload("ask", way, &[]), Some(&before), after);
-        let names = |without: Option<Without>| {
+        let of =
+            |way: Option<&str>, after: &Placement| MissingVolumes::of(&workload("ask", way, &[]), Some(&before), after);
+        let names = |without: Option<MissingVolumes>| {
             let without = without.unwrap();
             (listed(&without.from), listed(&without.to))
         };
@@ -261,11 +264,15 @@ mod tests {
         // Nothing starts elsewhere, or the author has declared what happens to the data.
         assert_eq!(of(None, &placed(&[("nord", "active", 4)], Value::Null)), None);
         assert_eq!(of(Some("disposable"), &moved), None);
-        assert_eq!(Without::of(&workload("ask", None, &[]), None, &moved), None, "the workload has not run before");
+        assert_eq!(
+            MissingVolumes::of(&workload("ask", None, &[]), None, &moved),
+            None,
+            "the workload has not run before"
+        );
         // The workload returns to where it ran last, and its content is still there.
         let lost = placed(&[("nord", "stopping", 3), ("west", "stopping", 2)], Value::Null);
         let back = placed(&[("nord", "active", 4), ("west", "stopping", 2)], Value::Null);
-        assert_eq!(Without::of(&workload("ask", None, &[]), Some(&lost), &back), None);
+        assert_eq!(MissingVolumes::of(&workload("ask", None, &[]), Some(&lost), &back), None);
     }
 
     #[test]

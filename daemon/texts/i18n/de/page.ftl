@@ -116,7 +116,6 @@ page-drill = Ausfall üben
 page-to = Ziel-Cluster
 page-where-it-fits = der Standby, sonst der beste Cluster
 page-look = Vorschau zeigen
-page-choose-target = Wählen Sie zuerst den Ziel-Cluster.
 page-would-happen = Vorschau
 page-accept-loss = Den Verlust dessen hinnehmen, was die alte Kopie seit der letzten Replikation geschrieben hat. Sie läuft womöglich noch ({ $clusters }).
 page-start-empty = Hinnehmen, dass { $workload } dort mit leeren Volumes startet.

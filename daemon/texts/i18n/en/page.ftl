@@ -116,7 +116,6 @@ page-drill = Run a failover drill
 page-to = Target cluster
 page-where-it-fits = the standby, or else the best cluster
 page-look = Preview
-page-choose-target = Choose the target cluster first.
 page-would-happen = Preview
 page-accept-loss = Accept the loss of what the old copy has written since the last replication. It may still run ({ $clusters }).
 page-start-empty = Accept that { $workload } starts there with empty volumes.

@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use clap::{Arg, ArgAction, Args, Command, ValueEnum};
+use clap::{Arg, ArgAction, Args, Command};
 use verbund_client::failure::Failure;
+use verbund_operations::action::Loss;
 use verbund_site::local_site::LocalSite;
 
 /// Confirmation of a change.
@@ -42,21 +43,10 @@ impl SiteDirectory {
 /// The id of the option `--accept`.
 pub const ACCEPT: &str = "accept";
 
-/// A value of `--accept`: a loss that the user agrees to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Loss {
-    DataLoss,
-    QuorumLoss,
-    EmptyVolumes,
-    RunningNode,
-}
-
-impl Loss {
-    /// Returns a parser that refuses all losses but these.
-    pub fn among(losses: &[Self]) -> impl TypedValueParser<Value = Self> + use<> {
-        let names = losses.iter().filter_map(Self::to_possible_value);
-        PossibleValuesParser::new(names).try_map(|name| Self::from_str(&name, false))
-    }
+/// Returns a parser for `--accept` that refuses all losses but these.
+pub fn losses(known: &'static [Loss]) -> impl TypedValueParser<Value = Loss> {
+    PossibleValuesParser::new(known.iter().map(|loss| loss.name()))
+        .try_map(|name| known.iter().copied().find(|loss| loss.name() == name).ok_or(name))
 }
 
 /// Adds `-n` and `--org` for an organisation, and `-y` for `--yes`, to a command and its subcommands.

@@ -5,13 +5,12 @@ pub mod proposed;
 mod sign;
 mod submit;
 
-pub use exclude::exclude;
-pub use sign::next;
-pub use submit::submit;
-
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
+pub use exclude::exclude;
+pub use sign::next;
+pub use submit::submit;
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{read_argument, say};

@@ -10,6 +10,7 @@ use verbund_client::{Client, say};
 use verbund_model::resource::{Action, Address};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, NodeId, SiteName};
+use verbund_operations::action::Loss;
 use verbund_operations::changes::change;
 use verbund_operations::documents::duration::Span;
 use verbund_operations::members::node::{away, lost};
@@ -19,7 +20,7 @@ use verbund_site::node::{New, enrol, prepare};
 use verbund_texts::t;
 
 use crate::app::App;
-use crate::cli::{ConfigFile, Confirm, Loss};
+use crate::cli::{ConfigFile, Confirm, losses};
 
 /// `node`
 #[derive(Subcommand)]
@@ -54,7 +55,7 @@ pub enum NodeCommand {
         dry_run: bool,
         #[command(flatten)]
         confirm: Confirm,
-        #[arg(long, value_name = "LOSS", value_parser = Loss::among(&[Loss::QuorumLoss]))]
+        #[arg(long, value_name = "LOSS", value_parser = losses(&[Loss::QuorumLoss]))]
         accept: Vec<Loss>,
     },
     Back {
@@ -66,7 +67,7 @@ pub enum NodeCommand {
         lost: NodeId,
         #[command(flatten)]
         confirm: Confirm,
-        #[arg(long, value_name = "LOSS", value_parser = Loss::among(&[Loss::RunningNode]))]
+        #[arg(long, value_name = "LOSS", value_parser = losses(&[Loss::RunningNode]))]
         accept: Vec<Loss>,
     },
 }

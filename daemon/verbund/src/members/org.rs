@@ -11,6 +11,7 @@ use verbund_identity::{Precondition, key_id};
 use verbund_model::resource::{Action, Contact, KeyOwner, OrgRole, Organisation, RegisteredKey};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, Command, OrgName, PublicKey, UserId};
+use verbund_operations::action::Loss;
 use verbund_operations::changes::change;
 use verbund_operations::documents::values::{org_role, public_key};
 use verbund_operations::members::fingerprint::fingerprint;
@@ -25,7 +26,7 @@ use super::invitation::NewOrganisation;
 use super::leaving::Leave;
 use super::suspend::{Suspend, suspend};
 use crate::app::App;
-use crate::cli::{Confirm, Loss, candidates};
+use crate::cli::{Confirm, candidates};
 use crate::output::Format;
 
 /// Default roles of a new organisation. Each of them allows its users to do something.

@@ -17,6 +17,7 @@ use verbund_join::code::Code;
 use verbund_model::resource::{Admission, Federation, Land, Organisation, Site};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Accepted, Command, SiteName};
+use verbund_operations::action::Loss;
 use verbund_operations::changes::change;
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::members::admission::{self, waiting};
@@ -34,7 +35,7 @@ use super::directive::exclude::Exclude;
 use super::leaving::Leave;
 use super::suspend::{Suspend, suspend};
 use crate::app::App;
-use crate::cli::{Confirm, Loss, candidates};
+use crate::cli::{Confirm, candidates};
 use crate::output::Format;
 
 /// `site`: hidden commands of earlier releases.

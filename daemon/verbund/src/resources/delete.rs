@@ -8,6 +8,7 @@ use verbund_client::{Change, say};
 use verbund_identity::Precondition;
 use verbund_model::view::Kind;
 use verbund_model::{Command, OrgName, WorkloadName};
+use verbund_operations::action::Loss;
 use verbund_operations::changes::change;
 use verbund_operations::documents::prefix::HashPrefix;
 use verbund_operations::documents::values;
@@ -18,7 +19,7 @@ use verbund_texts::t;
 
 use super::get::{Filter, full_name};
 use crate::app::App;
-use crate::cli::{Confirm, Loss, candidates};
+use crate::cli::{Confirm, candidates, losses};
 use crate::services::order;
 
 /// `delete`
@@ -36,7 +37,7 @@ pub struct Delete {
     pub resource_version: Option<u64>,
     #[command(flatten)]
     pub confirm: Confirm,
-    #[arg(long, value_name = "LOSS", value_parser = Loss::among(&[Loss::DataLoss]))]
+    #[arg(long, value_name = "LOSS", value_parser = losses(&[Loss::DataLoss]))]
     pub accept: Vec<Loss>,
 }
 

@@ -13,6 +13,7 @@ use verbund_model::catalogue::{Decimal, OrderName, OrderState, OrderStep, Servic
 use verbund_model::local::Month;
 use verbund_model::view::Kind;
 use verbund_model::{CatalogueName, UnitName};
+use verbund_operations::action::Loss;
 use verbund_operations::cache::lists::Lists as _;
 use verbund_operations::services::catalogue;
 use verbund_operations::services::order::delivery::Delivery;
@@ -24,7 +25,7 @@ use verbund_texts::t;
 use verbund_view::{clean_text, offers, orders};
 
 use crate::app::App;
-use crate::cli::{Confirm, Loss};
+use crate::cli::Confirm;
 use crate::resources::delete::Delete;
 
 /// `order`

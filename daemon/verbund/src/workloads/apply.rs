@@ -12,11 +12,12 @@ use verbund_client::{Client, read_all, say};
 use verbund_model::resource::{Cluster, CopyRole, Placement, Waiting};
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, OrgName, WorkloadName};
+use verbund_operations::action::Loss;
 use verbund_operations::documents::document::Origin;
 use verbund_operations::shell::quoted;
 use verbund_operations::workloads::apply::{self, Applied, FileDocument, How, RequestedChanges, in_files};
-use verbund_operations::workloads::moves::unfit_standbys;
 use verbund_operations::workloads::placing;
+use verbund_operations::workloads::standby::outgrown::unfit_standbys;
 use verbund_texts::t;
 use verbund_view::Table;
 
@@ -25,7 +26,7 @@ use super::plan::Plan;
 use super::volumes;
 use super::workload::Render;
 use crate::app::App;
-use crate::cli::Loss;
+use crate::cli::losses;
 
 /// Files with documents, and folders of them.
 #[derive(Args, Clone)]
@@ -77,7 +78,7 @@ pub struct Apply {
     pub secrets: SecretsAmong,
     #[command(flatten)]
     pub urgency: Urgency,
-    #[arg(long, value_name = "LOSS", value_parser = Loss::among(&[Loss::EmptyVolumes]))]
+    #[arg(long, value_name = "LOSS", value_parser = losses(&[Loss::EmptyVolumes]))]
     pub accept: Vec<Loss>,
 }
 

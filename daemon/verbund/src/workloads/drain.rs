@@ -10,9 +10,10 @@ use verbund_client::failure::Failure;
 use verbund_client::say;
 use verbund_model::resource::Placement;
 use verbund_model::{ClusterName, WorkloadName};
+use verbund_operations::action::Loss;
 use verbund_operations::changes::cordon;
 use verbund_operations::workloads::drain::{
-    Agreement, CopyMove, Drain, bring_back, carry_out, ended, moved_away, plan, put_all_back,
+    self, Agreement, CopyMove, Drain, bring_back, ended, moved_away, put_all_back,
 };
 use verbund_operations::workloads::placing;
 use verbund_operations::workloads::silence::{self, Silences};
@@ -21,7 +22,6 @@ use verbund_view::{Cell, Paint, Table, Tone};
 
 use super::moves::{Agreed, Urgency};
 use crate::app::App;
-use crate::cli::Loss;
 
 /// `cluster drain`
 #[derive(Args, Clone)]
@@ -50,7 +50,7 @@ pub struct ClusterUncordon {
 pub async fn run(app: &App, args: ClusterDrain) -> Result<Exit, Failure> {
     let client = app.client()?;
     let mut agreement = agreement(&args.urgency, &args.agreed);
-    let planned = plan(&client, &args.name, &agreement).await?;
+    let planned = drain::preview(&client, &args.name, &agreement).await?;
     let silences = Silences::ask(&client).await;
     if let Some(silence) = silences.of_cluster(&args.name) {
         say(&t!("drain-silent", cluster = args.name.to_string(), why = silence::text(silence)));
@@ -64,7 +64,7 @@ pub async fn run(app: &App, args: ClusterDrain) -> Result<Exit, Failure> {
         app.confirm(&t!("confirm-drain", cluster = args.name.to_string()), args.agreed.yes)?;
         agreement.start_empty |= starts_empty(app, &planned.copies, &args.agreed);
     }
-    let drained = carry_out(&client, planned, &agreement, interrupted(), &progress()).await?;
+    let drained = drain::submit(&client, planned, &agreement, interrupted(), &progress()).await?;
     app.output.value(&drained, || {
         let cluster = drained.cluster.to_string();
         match drained.staying().count() {
@@ -87,7 +87,7 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
     };
     if !away.is_empty() {
         say(&t!("drain-back-title", cluster = name.as_str()));
-        for placement in away.iter().filter_map(|(_, placement)| placement.as_ref()) {
+        for placement in away.iter().filter_map(|placed| placed.placement.as_ref()) {
             say(&format!("  {}: {}", placement.workload, placing::line(placement, &Silences::default())));
         }
     }
@@ -106,7 +106,7 @@ pub async fn uncordon(app: &App, args: ClusterUncordon) -> Result<Exit, Failure>
     let again = format!("verbund cluster uncordon {name} --bring-back");
     let wanted = args.bring_back || asks && app.confirm(&question, false).is_ok();
     if !wanted {
-        for (workload, _) in &away {
+        for workload in away.iter().map(|placed| &placed.workload) {
             let command = format!("verbund move {} --back", workload.name);
             say(&t!("drain-back-one", workload = workload.name.to_string(), command = command));
         }

@@ -1,6 +1,7 @@
 //! `verbund drill`: practises a failover to the standby. Shows the plan, carries it out, waits until the standby
 //! serves and the old copy has stopped, and writes a report with the measured times.
 
+use std::io::IsTerminal as _;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -9,22 +10,21 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Move, say};
 use verbund_config::files;
-use verbund_model::resource::{Placement, Workload};
-use verbund_model::{Command, WorkloadName};
+use verbund_model::WorkloadName;
+use verbund_model::resource::Placement;
+use verbund_operations::action::Loss;
 use verbund_operations::web;
 use verbund_operations::workloads::drill::{Report, predicted};
+use verbund_operations::workloads::moves::{Preview, Request, preview};
 use verbund_operations::workloads::outage::{LAST_WAIT, Service};
 use verbund_operations::workloads::placing;
 use verbund_operations::workloads::progress::each_state;
 use verbund_operations::workloads::silence::Silences;
-use verbund_operations::workloads::volumes::Without;
 use verbund_texts::t;
 use verbund_view::drills::table;
 
-use super::moves::{self, Agreed, Urgency};
-use super::volumes;
+use super::moves::{self, Agreed, Follow, Urgency};
 use crate::app::App;
-use crate::cli::Loss;
 
 /// `drill`
 #[derive(Args, Clone)]
@@ -55,21 +55,20 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     if let Some(service) = &service {
         service.check().await?;
     }
+
     let name = &args.workload;
-    let known = verbund_operations::workloads::moves::known(&client, name).await?;
-    let dry = client.plan_move(name, Move::Drill, None).await?.value;
-    say(&moves::predicted(&known, &dry));
-    say(&predicted(&known.0));
-    let command = Command::StartDrill { workload: name.clone(), emergency: args.urgency.emergency() };
-    moves::timely(&dry, &command)?;
-    let without = verbund_operations::workloads::moves::without(&client, &known, &dry, &say).await;
-    without.iter().for_each(|without| say(&without.text()));
-    volumes::agree(app, &t!("confirm-drill", workload = name.to_string()), without.as_ref(), &args.agreed)?;
-    let about = t!("about-drill", workload = name.to_string());
+    let preview = preview(&client, request(&args, Move::Drill)).await?;
+    let plan = preview.plan.as_ref().ok_or_else(|| Failure::internal("a drill has no plan"))?;
+    moves::show(&preview);
+    say(&predicted(&preview.before.workload));
+    let losses = moves::agree(app, &preview, &t!("confirm-drill", workload = name.to_string()), &args.agreed)?;
+
     let visitors = service.map(Service::measure);
-    let asked = moves::ask(app, &client, name, about, command).await?;
+    let accepted = moves::submit(&client, &preview, &losses).await?;
+    let version = moves::version(&client, name, &accepted).await?;
+
     let clock = Instant::now();
-    let mut report = Report::new(&known, &dry, verbund_client::now());
+    let mut report = Report::new(&preview.before, plan, verbund_client::now());
     let each = |placement: &Placement| {
         let elapsed = u64::try_from(clock.elapsed().as_millis()).unwrap_or(u64::MAX);
         let before = report.seen.len();
@@ -80,13 +79,14 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
         Ok(more)
     };
     let watched = tokio::select! {
-        ended = each_state(&client, name, Some(asked.version), each) => Some(ended),
+        ended = each_state(&client, name, Some(version), each) => Some(ended),
         _ = tokio::signal::ctrl_c() => None,
     };
     if let Some(visitors) = visitors {
         // A user who interrupts the drill does not want to wait.
         report.add(visitors.end(if watched.is_some() { LAST_WAIT } else { Duration::ZERO }).await);
     }
+
     let path = args.report.clone().unwrap_or_else(|| report.file_name().into());
     files::create(&path, &serde_json::to_vec_pretty(&report)?).map_err(|error| {
         let reason = verbund_errors::chain(&error);
@@ -97,33 +97,31 @@ pub async fn run(app: &App, args: Drill) -> Result<Exit, Failure> {
     }
     app.output.value(&report, || table(&report).render())?;
     say(&t!("drill-report", path = path.display().to_string()));
+
     watched.transpose()?;
     if !report.finished {
         return Ok(Exit::Unknown);
     }
     let exit = if report.within_rto == Some(false) { Exit::CheckFailed } else { Exit::Ok };
-    offer_failback(app, &client, &known.0, without.as_ref(), &args).await?;
+    offer_failback(app, &client, &preview, &args).await?;
     Ok(exit)
 }
 
 /// Moves the workload back if an option requires it or the user agrees. Otherwise prints the command for that.
-async fn offer_failback(
-    app: &App,
-    client: &Client,
-    workload: &Workload,
-    without: Option<&Without>,
-    args: &Drill,
-) -> Result<(), Failure> {
-    use std::io::IsTerminal as _;
-    let question = if without.is_some() { t!("volumes-drill-failback") } else { t!("drill-failback") };
-    let wanted =
-        args.failback || (!args.agreed.yes && std::io::stdin().is_terminal() && app.confirm(&question, false).is_ok());
-    if wanted {
-        // The way back needs no consent to empty volumes, because the workload returns to its data.
-        let agreed = Agreed { yes: true, dry_run: false, accept: vec![Loss::EmptyVolumes] };
-        moves::back(app, client, &workload.name, args.urgency.emergency(), &agreed, false).await?;
-    } else {
-        say(&t!("drill-failback-later", command = format!("verbund move {} --back", workload.name)));
+async fn offer_failback(app: &App, client: &Client, drill: &Preview, args: &Drill) -> Result<(), Failure> {
+    let question = if drill.missing_volumes().is_some() { t!("volumes-drill-failback") } else { t!("drill-failback") };
+    let may_ask = !args.agreed.yes && std::io::stdin().is_terminal();
+    let is_wanted = args.failback || (may_ask && app.confirm(&question, false).is_ok());
+    if !is_wanted {
+        say(&t!("drill-failback-later", command = format!("verbund move {} --back", args.workload)));
+        return Ok(());
     }
-    Ok(())
+
+    // The way back needs no consent to empty volumes, because the workload returns to its data.
+    let agreed = Agreed { yes: true, dry_run: false, accept: vec![Loss::EmptyVolumes] };
+    moves::carry_out(app, client, request(args, Move::Failback), &agreed, &Follow::default()).await.map(drop)
+}
+
+fn request(args: &Drill, how: Move) -> Request {
+    Request { workload: args.workload.clone(), how, to: None, emergency: args.urgency.emergency() }
 }

@@ -16,7 +16,7 @@ use verbund_machine::planner::Lack;
 use verbund_model::resource::Waiting;
 use verbund_operations::documents::document::Origin;
 use verbund_operations::workloads::plan::{Planned, plan_one};
-use verbund_operations::workloads::volumes::Without;
+use verbund_operations::workloads::volumes::MissingVolumes;
 use verbund_operations::workloads::{apply, placing};
 use verbund_texts::t;
 use verbund_view::placements::difference;
@@ -128,7 +128,7 @@ fn screen(one: &Planned, plan: &Plan, paint: Paint) -> String {
     if is_explained {
         text += &format!("\n{}\n", super::why::screen(&dry.plan.report, paint));
     }
-    let without = Without::of(&one.workload, one.before.as_ref(), &dry.plan.placement);
+    let without = MissingVolumes::of(&one.workload, one.before.as_ref(), &dry.plan.placement);
     for line in without.iter().flat_map(|without| without.text().lines().map(str::to_owned).collect::<Vec<_>>()) {
         text += &format!("  {}\n", paint.paint(Tone::Warning, &line));
     }

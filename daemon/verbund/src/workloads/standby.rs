@@ -8,7 +8,7 @@ use verbund_client::failure::Failure;
 use verbund_model::WorkloadName;
 use verbund_model::view::Kind;
 use verbund_operations::cache::lists::Lists as _;
-use verbund_operations::workloads::moves::known;
+use verbund_operations::workloads::placing::PlacedWorkload;
 use verbund_operations::workloads::silence::Silences;
 use verbund_operations::workloads::standby::{Check, Details, Facts, Outline, Readiness, ask_name_servers, assess};
 use verbund_texts::both;
@@ -19,7 +19,7 @@ use crate::app::App;
 pub async fn run(app: &App, name: &WorkloadName) -> Result<Exit, Failure> {
     let client = app.client()?;
     // This read waits until the site has the newest state, so the lists below are not older.
-    let (workload, placement) = known(&client, name).await?;
+    let PlacedWorkload { workload, placement } = PlacedWorkload::read(&client, name).await?;
     let outline = [Outline::of(&workload)];
     let silences = Silences::read(&*client, &client.status().await?).await?;
     let clusters = client.all_typed(Kind::Cluster).await?;

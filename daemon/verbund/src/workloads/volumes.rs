@@ -4,18 +4,18 @@ use std::io::IsTerminal as _;
 
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
+use verbund_operations::action::Loss;
 use verbund_operations::documents::document::Described;
-use verbund_operations::workloads::volumes::{Without, applied};
+use verbund_operations::workloads::volumes::{MissingVolumes, applied};
 use verbund_texts::t;
 
 use super::apply::Apply;
 use super::moves::Agreed;
 use crate::app::App;
-use crate::cli::Loss;
 
 /// Asks in one question whether to move a workload and, if so, whether it may start with empty volumes. Fails if the user
 /// declines or has not agreed to empty volumes. With `--dry-run`, the command ends here without a message.
-pub fn agree(app: &App, question: &str, without: Option<&Without>, agreed: &Agreed) -> Result<(), Failure> {
+pub fn agree(app: &App, question: &str, without: Option<&MissingVolumes>, agreed: &Agreed) -> Result<(), Failure> {
     if agreed.dry_run {
         return Err(Failure::silent());
     }
@@ -43,14 +43,14 @@ pub async fn agree_to_apply(
 }
 
 /// Asks whether a workload may start with empty volumes. Without a terminal, fails and names the `flags` for that.
-fn ask(app: &App, without: &Without, flags: &str) -> Result<(), Failure> {
+fn ask(app: &App, without: &MissingVolumes, flags: &str) -> Result<(), Failure> {
     if !std::io::stdin().is_terminal() {
         return Err(not_agreed(without, flags));
     }
     app.confirm(&t!("confirm-start-empty", workload = without.workload.as_str()), false)
 }
 
-fn not_agreed(without: &Without, flags: &str) -> Failure {
+fn not_agreed(without: &MissingVolumes, flags: &str) -> Failure {
     let problem = t!("volumes-not-agreed", workload = without.workload.as_str(), objects = without.objects.as_str());
     Failure::usage(problem).remedy(t!("volumes-not-agreed-remedy", flags = flags))
 }

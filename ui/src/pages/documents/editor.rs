@@ -9,13 +9,15 @@ use verbund_client::say;
 use verbund_model::catalogue::Offer;
 use verbund_model::resource::Cluster;
 use verbund_model::view::{API_VERSION, Kind, Resource};
+use verbund_operations::action::Risk as _;
 use verbund_operations::documents::document::Origin;
 use verbund_operations::documents::yaml::text as yaml;
 use verbund_operations::services::catalogue;
 use verbund_operations::services::catalogue::Entry;
 use verbund_operations::workloads::apply::{Applied, How, RequestedChanges, SecretsAmong};
 use verbund_operations::workloads::plan::{Changed, Planned, changed, plan_one};
-use verbund_operations::workloads::volumes::Without;
+use verbund_operations::workloads::standby::outgrown::unfit_standbys;
+use verbund_operations::workloads::volumes::MissingVolumes;
 use verbund_operations::workloads::{apply, moves, placing, volumes};
 use verbund_texts::t;
 
@@ -140,7 +142,7 @@ pub async fn preview(ui: &WebUi, text: &str) -> Result<Page, Failure> {
     let mut blocks = Vec::new();
     for described in requested.workloads() {
         let planned = plan_one(&ui.client, described, &SecretsAmong::default(), false, &mut say).await?;
-        let without = Without::of(&planned.workload, planned.before.as_ref(), &planned.dry.plan.placement);
+        let without = MissingVolumes::of(&planned.workload, planned.before.as_ref(), &planned.dry.plan.placement);
         empty |= without.is_some();
         blocks.extend(workload(&planned, ui.live.one(Kind::Workload, planned.workload.name.as_str()).is_none()));
         blocks.extend(without.map(|without| Block::alert(Tone::Warning, without.text())));
@@ -175,7 +177,8 @@ fn workload(planned: &Planned, is_new: bool) -> Vec<Block> {
     let places = workloads::places(t!("page-runs"), planned.before.as_ref(), after);
     let waiting = after.waiting.as_ref().map(placing::waiting);
     let closed = planned.dry.closed.as_ref().map(verbund_errors::refusal);
-    let warnings = waiting.into_iter().chain(closed).chain(moves::lacks_standby(&planned.workload, after));
+    let warnings =
+        waiting.into_iter().chain(closed).chain(moves::no_standby(&planned.workload, after).map(|risk| risk.text()));
     let warnings = warnings.map(|title| Block::alert(Tone::Warning, title));
     let what = if is_new {
         terms::of_workload(&planned.workload, None)
@@ -223,7 +226,7 @@ pub async fn apply(ui: &WebUi, form: &Input) -> Result<Page, Failure> {
     // Keeps the text if something was refused, so that the user can correct it.
     sections.extend(all.iter().any(|one| one.result.is_err()).then(|| editor(form.get("document").to_owned())));
     let workloads = all.iter().filter(|one| one.kind == Kind::Workload).filter_map(|one| one.name.parse().ok());
-    let warnings = moves::unfit_standbys(&ui.client, workloads).await.into_iter();
+    let warnings = unfit_standbys(&ui.client, workloads).await.into_iter();
     let lead = warnings.map(|text| Block::alert(Tone::Warning, text)).collect();
     Ok(Page { title: t!("page-apply"), lead, sections, ..Page::default() })
 }

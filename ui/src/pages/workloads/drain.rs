@@ -93,7 +93,7 @@ fn table(copies: &[&CopyMove]) -> Block {
 /// Shows where each copy would go, with the form that starts the drain.
 pub async fn page(ui: &WebUi, cluster: &str) -> Result<Page, Failure> {
     let cluster: &ClusterName = &cluster.parse()?;
-    let (planned, name) = (drain::plan(&ui.client, cluster, &Agreement::default()).await?, cluster.as_str());
+    let (planned, name) = (drain::preview(&ui.client, cluster, &Agreement::default()).await?, cluster.as_str());
     let (moving, staying): (Vec<&CopyMove>, Vec<_>) = planned.copies.iter().partition(|copy| copy.stays.is_none());
 
     let stops = moving.iter().filter(|copy| copy.course == Course::StopsFirst).count();
@@ -142,9 +142,9 @@ pub async fn start(ui: &WebUi, name: &str, form: &Input) -> Result<String, Failu
     let cluster: &ClusterName = &name.parse()?;
     let emergency = Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
     let agreed = Agreement { emergency, start_empty: form.has("start-empty") };
-    let planned = drain::plan(&ui.client, cluster, &agreed).await?;
+    let planned = drain::preview(&ui.client, cluster, &agreed).await?;
     ui.start_moving(cluster, Some(planned.copies.len()), |ui, job| async move {
-        Ok(drain::carry_out(&ui.client, planned, &agreed, job.stop.notified(), &|_| ()).await?.copies)
+        Ok(drain::submit(&ui.client, planned, &agreed, job.stop.notified(), &|_| ()).await?.copies)
     })?;
     Ok(format!("/clusters/{name}#maintenance"))
 }

@@ -1,124 +1,80 @@
-//! Moves of a workload: the choice of a target, the preview, and what the user has to accept.
+//! Moves of a workload: the choice of a target, the preview, and what the user has to accept. The rules are in
+//! [`verbund_operations::workloads::moves`].
 
 use verbund_client::failure::Failure;
-use verbund_client::{Move, now, say};
-use verbund_machine::DryRun;
-use verbund_machine::planner::{ClusterReport, Reason};
-use verbund_model::resource::{CopyRole, Placement};
+use verbund_client::{Move, now};
 use verbund_model::view::Kind;
-use verbund_model::{Accepted, ClusterName, Command, WorkloadName};
-use verbund_operations::workloads::database::Successor;
-use verbund_operations::workloads::{drill, moves, why};
-use verbund_texts::t;
+use verbund_model::{Accepted, ClusterName};
+use verbund_operations::action::{Loss, Risk as _};
+use verbund_operations::workloads::drill;
+use verbund_operations::workloads::moves::{self, Preview, Request, Risk};
+use verbund_texts::{listed, t};
 
 use crate::WebUi;
-use crate::html::{Block, Cell, Field, Form, FormKind, Page, Tone};
+use crate::html::{Block, Cell, Field, Form, FormKind, Page, Section, Tone};
 use crate::pages::Done;
 use crate::parts::workloads::places;
 use crate::parts::{failed, path, section};
 use crate::server::input::Input;
 
+/// The box that accepts each loss.
+const BOXES: [(Loss, &str); 3] =
+    [(Loss::DataLoss, "accept-loss"), (Loss::NoStandby, "no-standby"), (Loss::EmptyVolumes, "start-empty")];
+
 /// Shows what a move would do and what may be lost, with the form that starts it.
 pub async fn page(ui: &WebUi, name: &str, input: &Input) -> Result<Page, Failure> {
-    let workload: WorkloadName = name.parse()?;
-    let how = how(input.get("how"));
-    let to = input.get("to");
-    let title = t!("page-move-title", what = verb(how), workload = name);
-    let back = Block::Links(vec![Cell::link(name, path("/workloads", name))]);
-
-    let clusters =
-        if matches!(how, Move::Failover | Move::Relocate) { targets(ui, &workload).await? } else { Vec::new() };
-    if how == Move::Relocate && clusters.is_empty() {
-        return Ok(Page { title, lead: vec![back, Block::Text(t!("page-relocate-none"))], ..Page::default() });
-    }
-
-    let mut sections = Vec::new();
-    if matches!(how, Move::Failover | Move::Relocate) {
-        let first = if how == Move::Relocate { t!("page-choose") } else { t!("page-where-it-fits") };
-        let names = clusters.into_iter().map(|name| (name.clone(), name));
-        let options = std::iter::once((String::new(), first)).chain(names).collect();
-        let choice = Field::Choice { name: "to", label: t!("page-to"), options, value: to.to_owned() };
-        let action = path("/workloads", name) + "/move";
-        let fields = vec![Field::Hidden("how", how.as_str().to_owned()), choice];
-        let form = Form { action, kind: FormKind::Search, fields, button: t!("page-look") };
-        sections.push(section("target", t!("page-to"), vec![Block::Form(form)]));
-    }
-    if how == Move::Relocate && to.is_empty() {
-        return Ok(Page {
-            title,
-            lead: vec![back, Block::Text(t!("page-choose-target"))],
-            sections,
-            ..Page::default()
-        });
-    }
-
-    let plan = match move_plan(ui, &workload, how, to).await {
-        Ok(plan) => plan,
-        // Keeps the choice of a target, so that the user can try another one.
-        Err(failure) => {
-            return Ok(Page { title, lead: [vec![back], failed(&failure)].concat(), sections, ..Page::default() });
-        }
+    let request = request(name, input)?;
+    let mut page = Page {
+        title: t!("page-move-title", what = verb(request.how), workload = name),
+        lead: vec![Block::Links(vec![Cell::link(name, path("/workloads", name))])],
+        ..Page::default()
     };
 
-    let mut blocks = vec![Block::Table(places(t!("page-would-happen"), plan.known.1.as_ref(), &plan.after))];
-    if how == Move::Drill {
-        blocks.push(Block::Text(format!("{} {}", t!("page-drill-is-real"), drill::predicted(&plan.known.0))));
+    if matches!(request.how, Move::Failover | Move::Relocate) {
+        let clusters = moves::targets(&ui.client, &request.workload, request.how).await?;
+        if request.how == Move::Relocate && clusters.is_empty() {
+            page.lead.push(Block::Text(t!("page-relocate-none")));
+            return Ok(page);
+        }
+        page.sections.push(choice(&request, &clusters));
     }
-    let mut fields = vec![Field::Hidden("how", how.as_str().to_owned()), Field::Hidden("to", to.to_owned())];
-    let warning = |text: String| Block::alert(Tone::Warning, text);
-    blocks.extend(plan.closed.clone().map(warning));
-    blocks.push(if plan.harmless() { Block::Text(plan.loss.clone()) } else { warning(plan.loss.clone()) });
-
-    if !plan.alive.is_empty() {
-        fields
-            .push(Field::Tick { name: "accept-loss", label: t!("page-accept-loss", clusters = plan.alive.join(", ")) });
-    } else if let Some(lacking) = &plan.lacking {
-        let label = t!("page-accept-rows", cluster = lacking.cluster.to_string());
-        fields.push(Field::Tick { name: "accept-loss", label });
-    }
-    if let Some(text) = &plan.no_standby {
-        blocks.push(warning(text.clone()));
-        fields.push(Field::Tick { name: "no-standby", label: t!("page-accept-no-standby") });
-    }
-    if plan.starts_empty {
-        fields.push(Field::Tick { name: "start-empty", label: t!("page-start-empty", workload = name) });
-    }
-    if plan.closed.is_some() {
-        fields.push(Field::Line {
-            name: "emergency",
-            label: t!("page-emergency"),
-            hint: t!("page-emergency-hint"),
-            value: String::new(),
-            required: true,
-        });
+    if request.how == Move::Relocate && request.to.is_none() {
+        page.lead.push(Block::Text(t!("move-no-target")));
+        return Ok(page);
     }
 
-    let action = path("/workloads", name) + "/move";
-    blocks.push(Block::Form(Form {
-        action,
-        fields,
-        button: verb(how),
-        kind: if plan.harmless() { FormKind::Change } else { FormKind::Destructive },
-    }));
-    sections.push(section("plan", t!("page-would-happen"), blocks));
-    Ok(Page { title, lead: vec![back], sections, ..Page::default() })
+    match moves::preview(&ui.client, request.clone()).await {
+        Ok(preview) => {
+            let mut blocks = consequences(request.how, &preview);
+            blocks.push(Block::Form(form(&request, &preview)));
+            page.sections.push(section("plan", t!("page-would-happen"), blocks));
+        }
+        // The choice of a target stays, so that the user can try another one.
+        Err(failure) => page.lead.extend(failed(&failure)),
+    }
+    Ok(page)
 }
 
-/// Returns the clusters to which a workload fits, without those where it is active.
-async fn targets(ui: &WebUi, workload: &WorkloadName) -> Result<Vec<String>, Failure> {
-    // The copy that moves need not keep a distance from the place that it leaves.
-    let is_relative = |reason: &Reason| matches!(reason, Reason::SameSite { .. } | Reason::Distance { .. });
-    let fits = |one: &ClusterReport| one.holds != Some(CopyRole::Active) && why::failed(one).all(is_relative);
-    Ok(ui
-        .client
-        .why(workload)
-        .await?
-        .value
-        .clusters
-        .into_iter()
-        .filter(fits)
-        .map(|one| one.cluster.to_string())
-        .collect())
+/// Starts the move that the page showed.
+pub async fn submit(ui: &WebUi, name: &str, form: &Input) -> Result<Done, Failure> {
+    let emergency = Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
+    let request = Request { emergency, ..request(name, form)? };
+    let (how, workload) = (request.how, request.workload.clone());
+    let losses: Vec<Loss> = BOXES.into_iter().filter(|(_, field)| form.has(field)).map(|(loss, _)| loss).collect();
+
+    let preview = moves::preview(&ui.client, request).await?;
+    let accepted = moves::submit(&ui.client, &preview, &losses).await.map_err(|error| error.explain(not_accepted))?;
+    ui.live.hurry();
+
+    if how != Move::Drill {
+        ui.results.tell(Tone::Info, t!("page-started", about = preview.about()));
+        return Ok(Done::Redirect(format!("/workloads/{workload}")));
+    }
+    if let (Accepted::Changed { version }, Some(plan)) = (accepted, &preview.plan) {
+        let placed = ui.live.one(Kind::Placement, workload.as_str());
+        ui.live.drills.begin(drill::Report::new(&preview.before, plan, now()), version, placed.as_deref());
+    }
+    Ok(Done::Redirect(format!("/workloads/{workload}/drill")))
 }
 
 pub fn verb(how: Move) -> String {
@@ -130,116 +86,81 @@ pub fn verb(how: Move) -> String {
     }
 }
 
-/// Returns the move with this name in the address, or a failover if the name is unknown.
-fn how(name: &str) -> Move {
-    match name {
-        "relocate" => Move::Relocate,
-        "failback" => Move::Failback,
-        "drill" => Move::Drill,
-        _ => Move::Failover,
+fn request(name: &str, input: &Input) -> Result<Request, Failure> {
+    let to = Some(input.get("to")).filter(|to| !to.is_empty()).map(str::parse).transpose()?;
+    Ok(Request { workload: name.parse()?, how: moves::kind(input.get("how"))?, to, emergency: None })
+}
+
+fn address(request: &Request) -> String {
+    path("/workloads", request.workload.as_str()) + "/move"
+}
+
+fn target(request: &Request) -> String {
+    request.to.as_ref().map(ClusterName::to_string).unwrap_or_default()
+}
+
+fn choice(request: &Request, clusters: &[ClusterName]) -> Section {
+    let first = if request.how == Move::Relocate { t!("page-choose") } else { t!("page-where-it-fits") };
+    let names = clusters.iter().map(|name| (name.to_string(), name.to_string()));
+    let options = std::iter::once((String::new(), first)).chain(names).collect();
+
+    let fields = vec![
+        Field::Hidden("how", request.how.as_str().to_owned()),
+        Field::Choice { name: "to", label: t!("page-to"), options, value: target(request) },
+    ];
+    let form = Form { action: address(request), kind: FormKind::Search, fields, button: t!("page-look") };
+    section("target", t!("page-to"), vec![Block::Form(form)])
+}
+
+fn consequences(how: Move, preview: &Preview) -> Vec<Block> {
+    let before = &preview.before;
+    let after = preview.after.as_ref().or(preview.plan.as_ref().map(|dry| &dry.plan.placement));
+    let table = after.map(|after| places(t!("page-would-happen"), before.placement.as_ref(), after));
+    let mut blocks: Vec<Block> = table.map(Block::Table).into_iter().collect();
+
+    if how == Move::Drill {
+        blocks.push(Block::Text(format!("{} {}", t!("page-drill-is-real"), drill::predicted(&before.workload))));
+    }
+    blocks.extend(preview.effects.iter().map(|effect| Block::Text(effect.text())));
+
+    let not_now = preview.not_now().map(verbund_errors::refusal);
+    let warnings = not_now.into_iter().chain(preview.risks.iter().map(Risk::text));
+    blocks.extend(warnings.map(|text| Block::alert(Tone::Warning, text)));
+    blocks
+}
+
+fn form(request: &Request, preview: &Preview) -> Form {
+    let risk_of = |loss| preview.risks.iter().find(|risk| risk.loss() == Some(loss));
+    let mut fields = vec![Field::Hidden("how", request.how.as_str().to_owned()), Field::Hidden("to", target(request))];
+    fields
+        .extend(BOXES.into_iter().filter_map(|(loss, name)| Some(Field::Tick { name, label: label(risk_of(loss)?) })));
+
+    if preview.not_now().is_some() {
+        let (label, hint) = (t!("page-emergency"), t!("page-emergency-hint"));
+        fields.push(Field::Line { name: "emergency", label, hint, value: String::new(), required: true });
+    }
+
+    let loses_data = risk_of(Loss::DataLoss).or(risk_of(Loss::EmptyVolumes)).is_some();
+    let kind = if loses_data { FormKind::Destructive } else { FormKind::Change };
+    Form { action: address(request), fields, button: verb(request.how), kind }
+}
+
+fn label(risk: &Risk) -> String {
+    match risk {
+        Risk::CopyMayRun(clusters) => t!("page-accept-loss", clusters = listed(clusters)),
+        Risk::MissingRows(successor) => t!("page-accept-rows", cluster = successor.cluster.to_string()),
+        Risk::MissingVolumes(volumes) => t!("page-start-empty", workload = volumes.workload.as_str()),
+        Risk::NoStandby(_) => t!("page-accept-no-standby"),
+        other => other.text(),
     }
 }
 
-/// The consequences of a move, and what the user has to accept.
-struct MovePlan {
-    /// The workload and its current placement.
-    pub known: moves::Known,
-    pub dry: DryRun,
-    /// The placement at the end of the move.
-    after: Placement,
-    /// A warning if the workload loses its standby.
-    pub no_standby: Option<String>,
-    /// Clusters where an active copy may still run, because their loss is not confirmed.
-    pub alive: Vec<String>,
-    /// The database on which the workload would continue, if it may lack rows.
-    pub lacking: Option<Successor>,
-    /// Whether the workload would start without the content of its volumes.
-    pub starts_empty: bool,
-    /// Why the move is not allowed now, and when it will be.
-    pub closed: Option<String>,
-    loss: String,
-}
-
-impl MovePlan {
-    /// Returns true if nothing can be lost.
-    fn harmless(&self) -> bool {
-        self.alive.is_empty() && self.lacking.is_none() && !self.starts_empty
-    }
-}
-
-/// Plans a move without starting it. Fails if the move is not possible.
-async fn move_plan(ui: &WebUi, name: &WorkloadName, how: Move, to: &str) -> Result<MovePlan, Failure> {
-    let to = if to.is_empty() { None } else { Some(to.parse()?) };
-    let known = moves::known(&ui.client, name).await?;
-    let dry = ui.client.plan_move(name, how, to.as_ref()).await?.value;
-    // A planned move waits until the old copy has stopped.
-    let alive = if how == Move::Failover { moves::alive(&ui.client, known.1.as_ref()).await? } else { Vec::new() };
-    let without = moves::without(&ui.client, &known, &dry, &say).await;
-    let successor = if how == Move::Failover { moves::successor(&ui.client, &known.0, &dry).await? } else { None };
-    let loss = match (&without, how) {
-        (Some(without), Move::Relocate | Move::Failback | Move::Drill) => without.text(),
-        (None, Move::Relocate | Move::Failback | Move::Drill) => moves::order_of_copies(&known.0),
-        (without, Move::Failover) => moves::losses(&known.0, &alive, without.as_ref(), successor.as_ref()),
+fn not_accepted(risk: Risk) -> Failure {
+    let problem = match risk {
+        Risk::CopyMayRun(clusters) => t!("failover-alive", clusters = listed(clusters)),
+        Risk::MissingRows(successor) => t!("failover-rows", cluster = successor.cluster.to_string()),
+        Risk::MissingVolumes(volumes) => t!("page-not-agreed", workload = volumes.workload),
+        other => other.text(),
     };
-    let closed = dry.closed.as_ref().filter(|_| how != Move::Failover).map(verbund_errors::refusal);
-    let lacking = successor.filter(Successor::loses_rows);
-    let after = ui.client.end_of_move(name, how, to.as_ref()).await.unwrap_or_else(|| dry.plan.placement.clone());
-    let no_standby = moves::lacks_standby(&known.0, &after);
-    Ok(MovePlan { known, dry, after, no_standby, alive, lacking, starts_empty: without.is_some(), closed, loss })
-}
-
-/// Starts the move that the page showed.
-pub async fn submit(ui: &WebUi, name: &str, form: &Input) -> Result<Done, Failure> {
-    let name: &WorkloadName = &name.parse()?;
-    let (how, to) = (how(form.get("how")), form.get("to"));
-    let plan = move_plan(ui, name, how, to).await?;
-
-    if !plan.alive.is_empty() && !form.has("accept-loss") {
-        return Err(Failure::new(t!("failover-alive", clusters = plan.alive.join(", "))).remedy(t!("page-tick")));
-    }
-    if let Some(lacking) = plan.lacking.as_ref().filter(|_| !form.has("accept-loss")) {
-        return Err(Failure::new(t!("failover-rows", cluster = lacking.cluster.to_string())).remedy(t!("page-tick")));
-    }
-    if plan.starts_empty && !form.has("start-empty") {
-        return Err(Failure::new(t!("page-not-agreed", workload = name.to_string())).remedy(t!("page-tick")));
-    }
-    if let Some(warning) = plan.no_standby.as_ref().filter(|_| !form.has("no-standby")) {
-        return Err(Failure::new(warning.as_str()).remedy(t!("page-tick")));
-    }
-    let emergency = Some(form.get("emergency")).filter(|reason| !reason.is_empty()).map(str::to_owned);
-    if let Some(not_now) = plan.closed.filter(|_| emergency.is_none()) {
-        return Err(Failure::new(not_now));
-    }
-
-    let target: Option<ClusterName> = if to.is_empty() { None } else { Some(to.parse()?) };
-    let workload = name.clone();
-    let (about, command) = match (how, target) {
-        (Move::Relocate, Some(to)) => {
-            let about = t!("about-relocate", workload = name.to_string(), cluster = to.to_string());
-            (about, Command::Relocate { workload, to, emergency })
-        }
-        (Move::Relocate, None) => return Err(Failure::usage(t!("page-choose-target"))),
-        (Move::Failback, _) => {
-            (t!("about-failback", workload = name.to_string()), Command::Failback { workload, emergency })
-        }
-        (Move::Drill, _) => {
-            let about = t!("about-drill", workload = name.to_string());
-            let accepted = ui.client.write(about, Command::StartDrill { workload, emergency }).await?;
-            if let Accepted::Changed { version } = accepted {
-                let placed = ui.live.one(Kind::Placement, name.as_str());
-                ui.live.drills.begin(drill::Report::new(&plan.known, &plan.dry, now()), version, placed.as_deref());
-            }
-            ui.live.hurry();
-            return Ok(Done::Redirect(format!("/workloads/{name}/drill")));
-        }
-        (Move::Failover, to) => {
-            let accept_loss = form.has("accept-loss");
-            (t!("about-failover", workload = name.to_string()), Command::Failover { workload, to, accept_loss })
-        }
-    };
-
-    ui.write(about.as_str(), command).await?;
-    ui.results.tell(Tone::Info, t!("page-started", about = about));
-    ui.live.hurry();
-    Ok(Done::Redirect(format!("/workloads/{name}")))
+    Failure::new(problem).remedy(t!("page-tick"))
 }

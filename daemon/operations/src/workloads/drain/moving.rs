@@ -15,9 +15,9 @@ use verbund_texts::t;
 
 use super::{Agreement, CopyMove, Drain, Obstacle, Planned, Step, Survey, is_away, is_under_way, narrowing};
 use crate::changes::cordon;
-use crate::workloads::moves;
-use crate::workloads::moves::Known;
+use crate::workloads::placing::PlacedWorkload;
 use crate::workloads::progress::{Goal, each_state, settled};
+use crate::workloads::volumes::MissingVolumes;
 
 /// How often a copy is planned. It may be moving at first, and then still be there in another role.
 const ATTEMPTS: usize = 3;
@@ -31,7 +31,7 @@ pub(super) async fn a_few<T, F: Future>(items: impl IntoIterator<Item = T>, each
 /// Cordons a cluster and moves its copies. Copies that stay have the reason. When `stop` ends, no further move begins,
 /// and those under way continue by themselves; another call continues the drain. `tell` gets each state of the
 /// workloads that move. Fails if the cluster cannot be cordoned.
-pub async fn carry_out(
+pub async fn submit(
     client: &Client,
     drain: Drain,
     agreed: &Agreement,
@@ -59,14 +59,14 @@ pub async fn carry_out(
 pub async fn bring_back(
     client: &Client,
     cluster: &ClusterName,
-    workloads: Vec<Known>,
+    workloads: Vec<PlacedWorkload>,
     agreed: &Agreement,
     stop: impl Future<Output = ()>,
     tell: &impl Fn(&Placement),
 ) -> Vec<CopyMove> {
     until(stop, |stopped| async move {
         let mover = Mover { client, agreed, tell, turn: Mutex::default(), stopped };
-        a_few(workloads, |known| mover.come_back(cluster, known)).await
+        a_few(workloads, |placed| mover.come_back(cluster, placed)).await
     })
     .await
 }
@@ -147,20 +147,20 @@ impl<T: Fn(&Placement)> Mover<'_, T> {
         Ok(moved.map(|copy| CopyMove { stays: came_back(), ..copy }))
     }
 
-    async fn come_back(&self, cluster: &ClusterName, known: Known) -> CopyMove {
-        let mut copy = CopyMove::of(&known.0, CopyRole::Active);
+    async fn come_back(&self, cluster: &ClusterName, placed: PlacedWorkload) -> CopyMove {
+        let mut copy = CopyMove::of(&placed.workload, CopyRole::Active);
         copy.to = Some(cluster.clone());
-        if let Err(failure) = self.back(cluster, &known, &mut copy).await {
+        if let Err(failure) = self.back(cluster, &placed, &mut copy).await {
             copy.stays = Some(self.failed(&failure));
         }
         copy
     }
 
-    async fn back(&self, cluster: &ClusterName, known: &Known, copy: &mut CopyMove) -> Result<(), Failure> {
-        let name = &known.0.name;
+    async fn back(&self, cluster: &ClusterName, placed: &PlacedWorkload, copy: &mut CopyMove) -> Result<(), Failure> {
+        let name = &placed.workload.name;
         let turn = self.turn.lock().await;
         let dry = self.client.plan_move(name, Move::Failback, None).await?.value;
-        copy.without = moves::without(self.client, known, &dry, &|_| ()).await;
+        copy.without = MissingVolumes::read(self.client, placed, &dry.plan.placement).await;
         let emergency = self.agreed.urgent(&dry);
         copy.stays = match dry.closed {
             Some(refusal) if emergency.is_none() => Some(Obstacle::NotNow { refusal }),

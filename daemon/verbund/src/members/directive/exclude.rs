@@ -13,6 +13,7 @@ use verbund_machine::Impact;
 use verbund_model::Hash;
 use verbund_model::resource::{Der, Federation, SignedDirective};
 use verbund_model::view::Kind;
+use verbund_operations::action::Loss;
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive::outlook::check_impact;
 use verbund_operations::members::directive::proposed::{self, Audience};
@@ -24,7 +25,7 @@ use verbund_view::directives;
 
 use super::sign::next;
 use crate::app::App;
-use crate::cli::{Confirm, Loss};
+use crate::cli::{Confirm, losses};
 
 /// Options of every exclusion.
 #[derive(Args, Clone)]
@@ -40,7 +41,7 @@ pub struct Exclude {
     pub out: Option<PathBuf>,
     #[command(flatten)]
     pub confirm: Confirm,
-    #[arg(long, value_name = "LOSS", value_parser = Loss::among(&[Loss::QuorumLoss]))]
+    #[arg(long, value_name = "LOSS", value_parser = losses(&[Loss::QuorumLoss]))]
     pub accept: Vec<Loss>,
 }
 

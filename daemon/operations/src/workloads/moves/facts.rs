@@ -1,0 +1,118 @@
+//! Reads the state on which a move depends.
+
+use verbund_client::failure::Failure;
+use verbund_client::{Client, Move, from_resource};
+use verbund_machine::DryRun;
+use verbund_machine::planner::{ClusterReport, Reason};
+use verbund_model::resource::{Cluster, CopyRole, Lease, PlacedCopy, Placement, Presence, Replication};
+use verbund_model::view::Kind;
+use verbund_model::{ClusterName, WorkloadName};
+
+use super::{Impossible, Request};
+use crate::workloads::database::{self, Successor};
+use crate::workloads::placing::PlacedWorkload;
+use crate::workloads::volumes::MissingVolumes;
+use crate::workloads::why;
+
+pub(super) struct Facts {
+    pub before: PlacedWorkload,
+    /// The clusters with an active copy that may still be running.
+    pub running: Vec<ClusterName>,
+    pub replication: Option<Replication>,
+    // `Facts::plan` sets the rest.
+    pub plan: Option<DryRun>,
+    pub after: Option<Placement>,
+    pub volumes: Option<MissingVolumes>,
+}
+
+impl Facts {
+    pub async fn read(client: &Client, name: &WorkloadName) -> Result<Self, Failure> {
+        let before = PlacedWorkload::read(client, name).await?;
+        let replication = database::replication(client, &before.workload).await?;
+
+        let mut running = Vec::new();
+        for copy in before.active_copies() {
+            if may_run(client, copy).await? {
+                running.push(copy.cluster.clone());
+            }
+        }
+
+        Ok(Self { before, running, replication, plan: None, after: None, volumes: None })
+    }
+
+    /// Fails if there is no point in planning the move.
+    pub fn check(&self, request: &Request) -> Result<(), Impossible> {
+        let is_lost = self.running.is_empty() && self.before.active_copies().next().is_some();
+        match request.how {
+            Move::Failover => Ok(()),
+            _ if is_lost => Err(Impossible::SitesLost(request.workload.clone())),
+            Move::Relocate if request.to.is_none() => Err(Impossible::NoTarget),
+            _ => Ok(()),
+        }
+    }
+
+    /// Asks a site what the move would do. Fails if the workload fits nowhere.
+    pub async fn plan(&mut self, client: &Client, request: &Request) -> Result<(), Failure> {
+        // The workload is already placed there, so there is nothing to plan.
+        if self.waiting_at_target(request).is_some() {
+            return Ok(());
+        }
+
+        let (name, to) = (&request.workload, request.to.as_ref());
+        let plan = client.plan_move(name, request.how, to).await?.value;
+        self.after = client.end_of_move(name, request.how, to).await;
+        self.volumes = MissingVolumes::read(client, &self.before, &plan.plan.placement).await;
+        self.plan = Some(plan);
+        Ok(())
+    }
+
+    /// Returns the database on which the workload continues after a failover, if it has one.
+    pub fn successor(&self, request: &Request) -> Option<Successor> {
+        let planned = || Successor::of(self.replication.as_ref()?, &self.plan.as_ref()?.plan.placement);
+        self.waiting_at_target(request).or_else(planned)
+    }
+
+    /// Returns the target of a failover if an earlier move has made it the primary, and it still waits for its last rows.
+    fn waiting_at_target(&self, request: &Request) -> Option<Successor> {
+        let waiting = Successor::waiting(self.replication.as_ref()?)?;
+        (request.how == Move::Failover && request.to.as_ref() == Some(&waiting.cluster)).then_some(waiting)
+    }
+}
+
+/// Returns true unless the copy's site is lost, or the lease that it needs has ended.
+async fn may_run(client: &Client, copy: &PlacedCopy) -> Result<bool, Failure> {
+    let name = copy.cluster.as_str();
+    let Some(cluster) = client.get(Kind::Cluster, name).await? else { return Ok(false) };
+    let cluster: Cluster = from_resource(&cluster.value)?;
+
+    let is_lost = match client.get(Kind::Presence, cluster.site.as_str()).await? {
+        Some(read) => from_resource::<Presence>(&read.value)?.lost,
+        None => false,
+    };
+    let has_ended = match client.get(Kind::Lease, name).await? {
+        Some(read) if copy.generation > 0 => {
+            let lease: Lease = from_resource(&read.value)?;
+            !lease.open || lease.generation > copy.generation
+        }
+        _ => false,
+    };
+
+    Ok(!is_lost && !has_ended)
+}
+
+/// Returns the clusters that a user can choose for a move.
+pub async fn targets(client: &Client, name: &WorkloadName, how: Move) -> Result<Vec<ClusterName>, Failure> {
+    let mut waiting = None;
+    if how == Move::Failover {
+        let workload = PlacedWorkload::read(client, name).await?.workload;
+        waiting = database::replication(client, &workload).await?.as_ref().and_then(Successor::waiting);
+    }
+    let waits = |one: &ClusterReport| waiting.as_ref().is_some_and(|waiting| waiting.cluster == one.cluster);
+
+    // The copy that moves need not keep a distance from the place that it leaves.
+    let is_relative = |reason: &Reason| matches!(reason, Reason::SameSite { .. } | Reason::Distance { .. });
+    let fits = |one: &ClusterReport| one.holds != Some(CopyRole::Active) && why::failed(one).all(is_relative);
+
+    let clusters = client.why(name).await?.value.clusters;
+    Ok(clusters.into_iter().filter(|one| fits(one) || waits(one)).map(|one| one.cluster).collect())
+}
