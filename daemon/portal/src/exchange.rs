@@ -18,7 +18,7 @@ use verbund_api::{PROBLEM_TYPE, Problem, ProblemKind, VERBUND_INDEX};
 use verbund_client::Client;
 use verbund_client::failure::Failure;
 use verbund_model::CatalogueName;
-use verbund_model::catalogue::{Offer, OfferVersion, OrderName, ServiceOrder};
+use verbund_model::catalogue::{Offer, OfferVersion, Order, OrderName};
 use verbund_model::document::Strict;
 use verbund_model::resource::Network;
 use verbund_model::view::Kind;
@@ -112,7 +112,7 @@ impl Call {
 
     /// Like [`Self::shows`], for what belongs to an order or a workload.
     pub async fn shows_order(&self, name: &OrderName) -> bool {
-        match self.portal.mirror.one_typed::<ServiceOrder>(Kind::Order, name.as_str()) {
+        match self.portal.mirror.one_typed::<Order>(Kind::Order, name.as_str()) {
             Some(order) => self.shows_version(&order.entry, Some(&order.version)).await,
             None => self.network != Network::Internet,
         }

@@ -1,7 +1,7 @@
 //! Notices about exclusions. Without them, the daemon of an excluded site would only show that no other site answers.
 
 use verbund_api::status::Notice;
-use verbund_model::resource::{Millis, Order};
+use verbund_model::resource::{DirectiveAction, Millis};
 use verbund_model::{OrgName, SiteName};
 use verbund_node::{HeldDirective, NodeHandle};
 use verbund_texts::t;
@@ -25,9 +25,9 @@ pub fn recent(node: &NodeHandle, now: Millis) -> Vec<Notice> {
     let told = |held: HeldDirective| {
         let (number, order) = (held.directive.number, held.directive.order);
         let whom = match &order {
-            Order::ExcludeSite { site, .. } => site.to_string(),
-            Order::ExcludeOrganisation { organisation, .. } => organisation.to_string(),
-            Order::Recover(_) => return None,
+            DirectiveAction::ExcludeSite { site, .. } => site.to_string(),
+            DirectiveAction::ExcludeOrganisation { organisation, .. } => organisation.to_string(),
+            DirectiveAction::Recover(_) => return None,
         };
         Some(notice("excluded-lately", held.heard, Some(format!("directive {number}")), || {
             t!("notice-excluded-lately", who = whom.as_str(), number = number)
@@ -43,7 +43,7 @@ pub fn directive(node: &NodeHandle, site: &SiteName) -> Option<HeldDirective> {
     node.directives().into_iter().find(|held| excludes(&held.directive.order, site, organisation))
 }
 
-fn excludes(order: &Order, site: &SiteName, organisation: Option<&OrgName>) -> bool {
+fn excludes(order: &DirectiveAction, site: &SiteName, organisation: Option<&OrgName>) -> bool {
     let organisations = order.organisations();
     order.sites().iter().any(|out| out.site == *site) || organisation.is_some_and(|own| organisations.contains(own))
 }
@@ -64,10 +64,10 @@ mod tests {
         let (dataport, fitko) = ("dataport".parse::<OrgName>().unwrap(), "fitko".parse::<OrgName>().unwrap());
         let reason = "key copied".to_owned();
         let (nodes, keys) = (BTreeSet::new(), BTreeSet::new());
-        let order = Order::ExcludeSite { site: nord.clone(), nodes, keys, reason };
+        let order = DirectiveAction::ExcludeSite { site: nord.clone(), nodes, keys, reason };
         assert!(excludes(&order, &nord, Some(&dataport)) && !excludes(&order, &ost, Some(&dataport)));
         let (below, sites, keys, reason) = (BTreeSet::new(), Vec::new(), BTreeSet::new(), "all of it".to_owned());
-        let order = Order::ExcludeOrganisation { organisation: dataport.clone(), below, sites, keys, reason };
+        let order = DirectiveAction::ExcludeOrganisation { organisation: dataport.clone(), below, sites, keys, reason };
         assert!(excludes(&order, &ost, Some(&dataport)) && !excludes(&order, &ost, Some(&fitko)));
         let told = excluded(3, "key copied", 5).message;
         assert!(told.de.contains("Anordnung 3") && told.de.contains("key copied") && told.en.contains("directive 3"));

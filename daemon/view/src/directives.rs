@@ -242,7 +242,7 @@ pub fn still_to_do(impact: Option<&Impact>, unchanged: &Unchanged) -> Vec<String
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
-    use verbund_model::resource::{Der, DirectiveSignature, Order};
+    use verbund_model::resource::{Der, DirectiveAction, DirectiveSignature};
     use verbund_model::{Hash, KeyId};
     use verbund_operations::members::directive::parse;
 
@@ -267,7 +267,7 @@ mod tests {
 
     #[test]
     fn text_contains_everything_that_is_signed() {
-        let order = Order::ExcludeSite {
+        let order = DirectiveAction::ExcludeSite {
             site: "ost".parse().unwrap(),
             nodes: [verbund_model::NodeId(3)].into(),
             keys: [KeyId(Hash([3; 32])), KeyId(Hash([4; 32]))].into(),

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde_json::Value;
 use verbund_client::from_resource;
 use verbund_model::catalogue::Decimal;
-use verbund_model::resource::{Action, Address, CopyRole, KeyOwner, Order, PlacedCopy, Waiting};
+use verbund_model::resource::{Action, Address, CopyRole, DirectiveAction, KeyOwner, PlacedCopy, Waiting};
 use verbund_model::view::{Kind, Metadata, Resource};
 use verbund_operations::members::proposal::act;
 use verbund_operations::services::catalogue::Entry;
@@ -189,12 +189,12 @@ fn one(value: &Value) -> String {
 
 /// Describes whom a directive excludes.
 fn order(value: &Value) -> String {
-    match serde_json::from_value::<Order>(value.clone()) {
-        Ok(Order::ExcludeSite { site, .. }) => t!("order-exclude-site", site = site.to_string()),
-        Ok(Order::ExcludeOrganisation { organisation, .. }) => {
+    match serde_json::from_value::<DirectiveAction>(value.clone()) {
+        Ok(DirectiveAction::ExcludeSite { site, .. }) => t!("order-exclude-site", site = site.to_string()),
+        Ok(DirectiveAction::ExcludeOrganisation { organisation, .. }) => {
             t!("order-exclude-organisation", organisation = organisation.to_string())
         }
-        Ok(Order::Recover(_)) | Err(_) => one(value),
+        Ok(DirectiveAction::Recover(_)) | Err(_) => one(value),
     }
 }
 

@@ -1,7 +1,7 @@
 //! An order with its request and its monthly statements.
 
 use serde_json::Value;
-use verbund_model::catalogue::{MonthlyStatement, OrderState, ServiceOrder};
+use verbund_model::catalogue::{MonthlyStatement, Order, OrderState};
 use verbund_operations::services::order::request::OrderRequest;
 use verbund_operations::services::order::state_word;
 use verbund_texts::{age, listed, local, t};
@@ -10,7 +10,7 @@ use crate::{Table, numbers};
 
 /// Returns the state of an order, and whether a change is under way.
 #[must_use]
-pub fn state(order: &ServiceOrder) -> String {
+pub fn state(order: &Order) -> String {
     let state = state_word(order.state);
     match &order.wanted {
         Some(wanted) if wanted.approved => t!("order-being-changed", state = state),
@@ -22,7 +22,7 @@ pub fn state(order: &ServiceOrder) -> String {
 
 /// Says what the state means, and what happens next.
 #[must_use]
-pub fn meaning(order: &ServiceOrder) -> String {
+pub fn meaning(order: &Order) -> String {
     let (provider, until) = (order.provider.as_str(), order.until.map(local).unwrap_or_default());
     match order.state {
         OrderState::Failed | OrderState::Closed if order.provider_excluded => {
@@ -48,7 +48,7 @@ pub fn meaning(order: &ServiceOrder) -> String {
 
 /// Returns what every member can see of an order.
 #[must_use]
-pub fn facts(order: &ServiceOrder) -> Table {
+pub fn facts(order: &Order) -> Table {
     let plan = |plan: &str, version: String| t!("order-plan-value", plan = plan, version = version);
     let drill = order.drill.map(|drill| format!("{} ({})", local(drill.at), age(u64::from(drill.seconds) * 1000)));
     let all = [

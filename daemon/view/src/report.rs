@@ -10,7 +10,7 @@ use verbund_identity::Receipt;
 use verbund_keys::AwsVerifier;
 use verbund_machine::Impact;
 use verbund_model::phrase::ToPhrase as _;
-use verbund_model::resource::{Millis, Order};
+use verbund_model::resource::{DirectiveAction, Millis};
 use verbund_operations::audit::exclusion::{Done, Exclusion, Matter, What};
 use verbund_operations::audit::listing::Author;
 use verbund_operations::members::directive;
@@ -321,11 +321,11 @@ fn task(exclusion: &Exclusion, matter: &Matter) -> String {
 }
 
 /// Returns the site or the organisation that an order is about.
-pub fn whom(order: &Order) -> String {
+pub fn whom(order: &DirectiveAction) -> String {
     match order {
-        Order::ExcludeSite { site, .. } => site.to_string(),
-        Order::ExcludeOrganisation { organisation, .. } => organisation.to_string(),
-        Order::Recover(recovery) => recovery.survivor.to_string(),
+        DirectiveAction::ExcludeSite { site, .. } => site.to_string(),
+        DirectiveAction::ExcludeOrganisation { organisation, .. } => organisation.to_string(),
+        DirectiveAction::Recover(recovery) => recovery.survivor.to_string(),
     }
 }
 

@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_model::phrase;
-use verbund_model::resource::{Federation, Millis, Order, SignedDirective};
+use verbund_model::resource::{DirectiveAction, Federation, Millis, SignedDirective};
 use verbund_model::{FederationId, Hash, KeyId, NodeId};
 
 use crate::envelope::pae;
@@ -58,7 +58,7 @@ pub struct Directive {
     /// Time at which the directive was issued, by its author's clock, in milliseconds since 1970.
     pub issued: Millis,
     /// The action that the directive orders.
-    pub order: Order,
+    pub order: DirectiveAction,
     /// Whether the directive applies even if it costs the federation its quorum.
     pub accept_quorum_loss: bool,
 }
@@ -182,7 +182,7 @@ pub struct Distrust {
 
 impl Distrust {
     /// Adds everything that an order excludes. Nothing is ever removed.
-    pub fn add(&mut self, order: &Order) {
+    pub fn add(&mut self, order: &DirectiveAction) {
         self.sites.extend(order.sites().into_iter().map(|site| site.site));
         self.organisations.extend(order.organisations());
         self.nodes.extend(order.nodes());

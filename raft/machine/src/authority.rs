@@ -19,7 +19,7 @@
 //!
 //! Everything else is refused.
 
-use verbund_model::catalogue::{OrderStep, ServiceOrder};
+use verbund_model::catalogue::{Order, OrderStep};
 use verbund_model::phrase::{self, Phrase, ToPhrase};
 use verbund_model::resource::{Action, EvidenceSubject, KeyOwner, Millis, Node, Proposal, Site, User, UserRole};
 use verbund_model::{ClusterName, Command, KeyId, OrgName, Refusal, SiteName, WorkloadName};
@@ -227,7 +227,7 @@ pub fn needed<'a>(command: &'a Command, state: &'a State) -> Needed<'a> {
 /// Returns who may open and close the incidents of a workload that belongs to `scope`, or of an order.
 fn operator_or_provider<'a>(state: &'a State, name: &WorkloadName, scope: Scope<'a>) -> Needed<'a> {
     // After an order has ended, another organisation may use its name for a workload.
-    let is_ordered = |order: &&ServiceOrder| scope == Scope::Nothing || scope == Scope::Organisation(&order.provider);
+    let is_ordered = |order: &&Order| scope == Scope::Nothing || scope == Scope::Organisation(&order.provider);
     match state.order(name).map(|order| &order.value).filter(is_ordered) {
         Some(order) => {
             let roles = [UserRole::Softwarebetreiber, UserRole::CloudServiceAnbieter];

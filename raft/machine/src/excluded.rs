@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use verbund_identity::directive::Distrust;
 use verbund_identity::key_id;
 use verbund_model::resource::{
-    CoordinatorSet, ExcludedSite, Federation, KeyOwner, Node, Order, Organisation, RecordedDirective, Site,
+    CoordinatorSet, DirectiveAction, ExcludedSite, Federation, KeyOwner, Node, Organisation, RecordedDirective, Site,
 };
 use verbund_model::{ClusterName, KeyId, NodeId, OrgName, Phrase, PublicKey, Refusal, SiteName};
 
@@ -64,29 +64,35 @@ impl State {
     /// Returns the order that excludes a site, with every node and key by which this state trusts it. Returns `None` if
     /// the site does not exist or is already excluded.
     #[must_use]
-    pub fn exclude_site_order(&self, site: &SiteName, reason: &str) -> Option<Order> {
+    pub fn exclude_site_order(&self, site: &SiteName, reason: &str) -> Option<DirectiveAction> {
         self.site(site).filter(|_| !self.is_excluded_site(site))?;
         let ExcludedSite { site, nodes, keys } = self.traces_of(site);
-        Some(Order::ExcludeSite { site, nodes, keys, reason: reason.to_owned() })
+        Some(DirectiveAction::ExcludeSite { site, nodes, keys, reason: reason.to_owned() })
     }
 
     /// Returns the order that excludes an organisation, with those below it and every node and key by which this state
     /// trusts them. Names at most `room` keys of users. The others are distrusted once the log records the directive.
     /// Returns `None` if the organisation does not exist or is already excluded.
     #[must_use]
-    pub fn exclude_organisation_order(&self, name: &OrgName, reason: &str, room: usize) -> Option<Order> {
+    pub fn exclude_organisation_order(&self, name: &OrgName, reason: &str, room: usize) -> Option<DirectiveAction> {
         self.organisation(name).filter(|_| !self.is_excluded_organisation(name))?;
         let mut below = BTreeSet::from([name.clone()]);
         self.add_below(&mut below);
         let sites = self.sites_of(&below).map(|site| self.traces_of(&site.name)).collect();
         let keys = self.keys_of(&below).take(room).collect();
         below.remove(name);
-        Some(Order::ExcludeOrganisation { organisation: name.clone(), below, sites, keys, reason: reason.to_owned() })
+        Some(DirectiveAction::ExcludeOrganisation {
+            organisation: name.clone(),
+            below,
+            sites,
+            keys,
+            reason: reason.to_owned(),
+        })
     }
 
     /// Returns everything that an order excludes: what it names, and what belongs to that at this index. Leaves out the
     /// keys of coordinators, who issue the orders.
-    pub(crate) fn reach(&self, order: &Order) -> Distrust {
+    pub(crate) fn reach(&self, order: &DirectiveAction) -> Distrust {
         let mut reach = Distrust::default();
         reach.add(order);
         self.with_belongings(reach)

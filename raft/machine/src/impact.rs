@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_identity::directive::Distrust;
 use verbund_model::resource::{
-    Cause, CopyRole, Millis, Node, NodeStanding, Order, PlacedCopy, Placement, Site, Standing, Waiting,
+    Cause, CopyRole, DirectiveAction, Millis, Node, NodeStanding, PlacedCopy, Placement, Site, Standing, Waiting,
 };
 use verbund_model::{CatalogueName, ClusterName, FindingName, KeyId, NodeId, OrgName, SiteName, UserId, WorkloadName};
 use verbund_planner::{Inventory, Plan, Protection, Request, excluded, plan_batch};
@@ -102,7 +102,7 @@ pub struct Moved {
 impl State {
     /// Returns what an order would do to this state at `now`, in the log's time.
     #[must_use]
-    pub fn impact(&self, order: &Order, now: Millis) -> Impact {
+    pub fn impact(&self, order: &DirectiveAction, now: Millis) -> Impact {
         let reach = self.reach(order);
         let after = self.without(&reach);
         let named = order.keys();
@@ -226,7 +226,7 @@ impl State {
     }
 
     /// Returns named nodes and keys that belong to a remaining member, and unknown names.
-    fn strays(&self, order: &Order, reach: &Distrust) -> BTreeSet<String> {
+    fn strays(&self, order: &DirectiveAction, reach: &Distrust) -> BTreeSet<String> {
         let mut strays = BTreeSet::new();
         for site in order.sites().iter().filter(|site| self.site(&site.site).is_none()) {
             strays.insert(format!("site {}", site.site));

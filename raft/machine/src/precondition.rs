@@ -1,7 +1,7 @@
 //! Compare-and-set: a command can depend on the version or existence of its resource.
 
 use verbund_identity::Precondition;
-use verbund_model::catalogue::ServiceOrder;
+use verbund_model::catalogue::Order;
 use verbund_model::phrase::{self, Phrase};
 use verbund_model::resource::Action;
 use verbund_model::resource::{
@@ -103,7 +103,7 @@ fn primary(state: &State, command: &Command) -> Option<Primary> {
         | C::ConfirmAnchor { site, .. } => about::<Site>(state, site),
         C::UpdateNode { node, .. } | C::RemoveNode { node } => about::<Node>(state, node),
         C::ApplyCatalogueEntry { name, .. } | C::DeleteCatalogueEntry { name } => about::<CatalogueEntry>(state, name),
-        C::Order { name, .. } => about::<ServiceOrder>(state, name),
+        C::Order { name, .. } => about::<Order>(state, name),
         C::SetSiteFacts { site, .. } | C::SetSiteMaintenance { site, .. } => about::<Site>(state, site),
         C::SetOrganisationMaintenance { organisation, .. }
         | C::UpdateOrganisation { organisation, .. }

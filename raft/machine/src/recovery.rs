@@ -15,8 +15,8 @@ use std::collections::BTreeSet;
 
 use verbund_identity::{Directive, Head, SignatureVerifier, Statement, is_fixed_form, log_end_message};
 use verbund_model::resource::{
-    Address, CryptoAbility, Federation, KeyOwner, Node, NodeStanding, Order, Placement, RecordedDirective, Recovery,
-    RegisteredKey, Replication, SignedDirective, SignedLogEnd,
+    Address, CryptoAbility, DirectiveAction, Federation, KeyOwner, Node, NodeStanding, Placement, RecordedDirective,
+    Recovery, RegisteredKey, Replication, SignedDirective, SignedLogEnd,
 };
 use verbund_model::{Accepted, Command, Hash, KeyId, NodeId, Outcome, Phrase, Refusal, SiteName, WorkloadName};
 
@@ -275,7 +275,7 @@ fn coordinators(state: &State, directive: Hash) -> Authenticated {
 
 impl CommandContext<'_> {
     fn begin_generation(&mut self, founding: &Founding, signed: &SignedDirective, hash: Hash) {
-        let Order::Recover(recovery) = &founding.directive.order else { return };
+        let DirectiveAction::Recover(recovery) = &founding.directive.order else { return };
         let Some(survivor) = self.state.node(&recovery.survivor).map(|node| node.value.clone()) else { return };
         let federation = self.federation().clone();
         self.put(Federation { generation: founding.directive.generation.saturating_add(1), ..federation });

@@ -11,7 +11,7 @@ pub use offer::{
     Approval, CatalogueVersion, Category, LifeCycle, Offer, OfferVersion, OrderTerms, Price, Promises, ServiceLevel,
     ServicePlan, Support, VersionError,
 };
-pub use order::{OrderExport, OrderState, OrderStep, RestoreDrill, SealedPart, ServiceOrder, WantedChange};
+pub use order::{Order, OrderExport, OrderState, OrderStep, RestoreDrill, SealedPart, WantedChange};
 pub use parameters::{Parameter, ParameterFault, ParameterType, Parameters};
 pub use statement::{Health, Measure, Meter, MonthlyStatement, StatementLine, Unit, availability};
 

@@ -289,7 +289,7 @@ macro_rules! kinds {
                 status [] times []
             }
             /// A customer's order of a service.
-            Order: $crate::catalogue::ServiceOrder {
+            Order: $crate::catalogue::Order {
                 "orders", "order", 66;
                 orders, order: $crate::catalogue::OrderName = |order| order.name.clone();
                 status [

@@ -47,7 +47,7 @@ pub use cluster::{
 pub use coordinator::{Appointment, CoordinatorLife, CoordinatorName, SiteSignature};
 pub use crypto::{AlgorithmError, CryptoAbility, CryptoProfile, Group, NotUpwards, ProfileField, Suite};
 pub use database_check::{DatabaseCheck, Lag, Measurement, Stuck, WalEnd};
-pub use directive::{DirectiveSignature, ExcludedSite, Order, RecordedDirective, SignedDirective};
+pub use directive::{DirectiveSignature, ExcludedSite, Order as DirectiveAction, RecordedDirective, SignedDirective};
 pub use federation::{Action, CoordinatorSet, Federation, Proposal, Timings, TimingsInForce, TimingsProfile};
 pub use finding::ReportedFinding;
 pub use land::{LAENDER, Land, LandError};

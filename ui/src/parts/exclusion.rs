@@ -2,7 +2,7 @@
 
 use verbund_machine::planner::Protection;
 use verbund_machine::{Impact, Moved};
-use verbund_model::resource::{Order, RecordedDirective, Waiting};
+use verbund_model::resource::{DirectiveAction, RecordedDirective, Waiting};
 use verbund_model::view::Kind;
 use verbund_model::{OrgName, SiteName};
 use verbund_operations::members::exclusion::Unchanged;
@@ -60,7 +60,7 @@ pub fn of_organisation(ui: &WebUi, organisation: &OrgName) -> Option<Cell> {
     of(ui, |order| order.organisations().contains(organisation))
 }
 
-pub fn of(ui: &WebUi, excludes: impl Fn(&Order) -> bool) -> Option<Cell> {
+pub fn of(ui: &WebUi, excludes: impl Fn(&DirectiveAction) -> bool) -> Option<Cell> {
     let all = ui.live.typed::<RecordedDirective>(Kind::Directive);
     let one = all.iter().find(|one| excludes(&one.order))?;
     let text = t!("page-excluded-why", reason = one.order.reason(), number = one.number, at = local(one.issued));

@@ -1,7 +1,7 @@
 //! What the pages about services, orders and statements share.
 
 use verbund_client::failure::Failure;
-use verbund_model::catalogue::{OrderState, ServiceOrder};
+use verbund_model::catalogue::{Order, OrderState};
 use verbund_model::resource::{OrganisationKey, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::services::order::key::OrderKeys;
@@ -21,7 +21,7 @@ pub fn areas(here: &str) -> Vec<Cell> {
 }
 
 /// An active order is not green: its state does not prove that the service runs.
-pub fn state(order: &ServiceOrder) -> Cell {
+pub fn state(order: &Order) -> Cell {
     let tone = match order.state {
         state if order.provider_excluded && !state.is_final() => Some(Tone::Bad),
         OrderState::Waiting | OrderState::Providing => Some(Tone::Info),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use verbund_identity::{Directive, DirectiveError, SignedReceipt};
-use verbund_model::resource::{Millis, Order, SignedDirective, SignedLogEnd};
+use verbund_model::resource::{DirectiveAction, Millis, SignedDirective, SignedLogEnd};
 use verbund_model::{Hash, NodeId, OrgName, SiteName};
 
 /// A directive in force at the node that answers, with the receipts of all nodes that have confirmed it.
@@ -22,7 +22,7 @@ pub struct DirectiveView {
     /// Time at which the directive was issued, by its author's clock, in milliseconds since 1970.
     pub issued: Millis,
     /// The action that the directive orders.
-    pub order: Order,
+    pub order: DirectiveAction,
     /// Whether the directive applies even if it costs the federation its quorum.
     pub accept_quorum_loss: bool,
     /// Time at which the directive took effect at the node that answers, by its clock, in milliseconds since 1970.

@@ -8,7 +8,7 @@ use verbund_identity::Directive;
 use verbund_identity::directive::SCHEMA;
 use verbund_machine::{Impact, State};
 use verbund_model::phrase::{self, ToPhrase as _};
-use verbund_model::resource::{Millis, Order, RegisteredKey};
+use verbund_model::resource::{DirectiveAction, Millis, RegisteredKey};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{FederationId, Hash, KeyId, Phrase, Refusal};
 
@@ -123,7 +123,7 @@ fn exclusion(
             (state.exclude_organisation_order(organisation, reason, MAX_USER_KEYS), refusal, *accept_quorum_loss)
         }
     };
-    let order: Order = order.ok_or(refusal)?;
+    let order: DirectiveAction = order.ok_or(refusal)?;
 
     let recorded = state.directives().map(|one| (one.value.number, one.value.hash));
     let federation = &state.federation().value;

@@ -10,7 +10,7 @@ use verbund_api::Caller;
 use verbund_api::port::{Awaited, DirectiveView, LogEndView, SeenHead, TakeError, WantedExclusion};
 use verbund_identity::directive::{SCHEMA, to_file};
 use verbund_identity::{Directive, DirectiveError, Receipt, SignedReceipt};
-use verbund_model::resource::{Der, DirectiveSignature, Order, SignedDirective};
+use verbund_model::resource::{Der, DirectiveAction, DirectiveSignature, SignedDirective};
 use verbund_model::{Hash, KeyId, NodeId};
 
 use crate::client::{Client, request};
@@ -27,7 +27,7 @@ fn directive(number: u64, predecessor: Hash) -> Directive {
         predecessor,
         coordinator_set_version: 1,
         issued: START,
-        order: Order::ExcludeSite {
+        order: DirectiveAction::ExcludeSite {
             site: "ost".parse().unwrap(),
             nodes: [NodeId(3)].into(),
             keys: [KeyId(Hash([3; 32]))].into(),
@@ -45,7 +45,7 @@ fn signed(number: u64) -> SignedDirective {
 
 /// Returns the end of a site's log.
 pub fn log_end() -> LogEndView {
-    let Order::Recover(recovery) = crate::model::recovery() else { panic!("the order is not a recovery") };
+    let DirectiveAction::Recover(recovery) = crate::model::recovery() else { panic!("the order is not a recovery") };
     LogEndView {
         signed: recovery.ends[0].clone(),
         coordinator_set_version: 1,

@@ -1,7 +1,7 @@
 //! Samples of orders and statements in which every optional field has a value.
 
 use serde_json::{Value, from_value, json};
-use verbund_model::catalogue::{CatalogueVersion, MonthlyStatement, OrderStep, ServiceOrder};
+use verbund_model::catalogue::{CatalogueVersion, MonthlyStatement, Order, OrderStep};
 use verbund_model::resource::OrganisationKey;
 use verbund_model::{Hash, KeyId};
 
@@ -37,7 +37,7 @@ pub fn steps() -> Vec<OrderStep> {
     from_value(steps).unwrap()
 }
 
-pub fn order() -> ServiceOrder {
+pub fn order() -> Order {
     let order = json!({
         "name": "w", "customer": "o", "entry": "e", "version": "17.1", "plan": "s", "consent": ["s"], "request": sealed(),
         "providerExcluded": false, "hasWorkload": true,

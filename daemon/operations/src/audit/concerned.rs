@@ -7,7 +7,9 @@ use verbund_audit::Said;
 use verbund_identity::Directive;
 use verbund_machine::State;
 use verbund_model::catalogue::OrderStep;
-use verbund_model::resource::{Action, DatabaseReport, DirectiveSignature, EvidenceSubject, Order, SignedDirective};
+use verbund_model::resource::{
+    Action, DatabaseReport, DirectiveAction, DirectiveSignature, EvidenceSubject, SignedDirective,
+};
 use verbund_model::{ClusterName, Command, Hash, NodeId, SiteName, WorkloadName, WrittenResource};
 
 use crate::members::directive::drafted;
@@ -46,7 +48,7 @@ pub fn directive(state: &State, said: &Said<'_>) -> Option<SignedDirective> {
 }
 
 /// Returns the order in the directive that a record submits, signs, or withdraws an approval from.
-fn order(state: &State, said: &Said<'_>) -> Option<Order> {
+fn order(state: &State, said: &Said<'_>) -> Option<DirectiveAction> {
     let withdrawn = || {
         let Said::Command(_, command) = said else { return None };
         let Command::WithdrawApproval { proposal } = command.as_ref() else { return None };

@@ -10,7 +10,7 @@ use parking_lot::{Mutex, RwLock};
 use verbund_api::port::Consistency;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, Watched, from_resource, now};
-use verbund_model::catalogue::{MonthlyStatement, ServiceOrder};
+use verbund_model::catalogue::{MonthlyStatement, Order};
 use verbund_model::view::{Change, Kind, Resource};
 
 use crate::cache::lists::{Lists, Typed};
@@ -41,7 +41,7 @@ impl CachedResource {
         }
         let typed = match resource.kind {
             Kind::CatalogueEntry => read::<Entry>(&resource),
-            Kind::Order => read::<ServiceOrder>(&resource),
+            Kind::Order => read::<Order>(&resource),
             Kind::Statement => read::<MonthlyStatement>(&resource),
             _ => None,
         };

@@ -14,7 +14,7 @@ use verbund_api::port::DirectiveView;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_identity::Directive;
-use verbund_model::resource::{Action, Order, Proposal, RecordedDirective, SignedDirective};
+use verbund_model::resource::{Action, DirectiveAction, Proposal, RecordedDirective, SignedDirective};
 use verbund_model::view::{Kind, Resource};
 use verbund_texts::t;
 
@@ -26,25 +26,25 @@ pub fn parse(signed: &SignedDirective) -> Result<Directive, Failure> {
 }
 
 /// Describes an order in one line.
-pub fn act(order: &Order) -> String {
+pub fn act(order: &DirectiveAction) -> String {
     match order {
-        Order::ExcludeSite { site, .. } => t!("directive-exclude-site", site = site.to_string()),
-        Order::ExcludeOrganisation { organisation, .. } => {
+        DirectiveAction::ExcludeSite { site, .. } => t!("directive-exclude-site", site = site.to_string()),
+        DirectiveAction::ExcludeOrganisation { organisation, .. } => {
             t!("directive-exclude-org", organisation = organisation.to_string())
         }
-        Order::Recover(recovery) => t!("directive-recover", node = recovery.survivor.to_string()),
+        DirectiveAction::Recover(recovery) => t!("directive-recover", node = recovery.survivor.to_string()),
     }
 }
 
 /// Returns the command that drafts such a directive.
-pub fn command(order: &Order) -> String {
+pub fn command(order: &DirectiveAction) -> String {
     let reason = quoted(order.reason());
     match order {
-        Order::ExcludeSite { site, .. } => format!("verbund exclude site {site} --reason {reason}"),
-        Order::ExcludeOrganisation { organisation, .. } => {
+        DirectiveAction::ExcludeSite { site, .. } => format!("verbund exclude site {site} --reason {reason}"),
+        DirectiveAction::ExcludeOrganisation { organisation, .. } => {
             format!("verbund exclude org {organisation} --reason {reason}")
         }
-        Order::Recover(_) => format!("verbund federation recover --reason {reason}"),
+        DirectiveAction::Recover(_) => format!("verbund federation recover --reason {reason}"),
     }
 }
 

@@ -17,7 +17,7 @@ use std::sync::Arc;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client, from_resource, now};
 use verbund_identity::Precondition;
-use verbund_model::catalogue::{OfferVersion, OrderName, OrderState, OrderStep, SealedPart, ServiceOrder};
+use verbund_model::catalogue::{OfferVersion, Order, OrderName, OrderState, OrderStep, SealedPart};
 use verbund_model::resource::{Incident, Millis, OrganisationKey};
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Accepted, Command, OrgName, PlanName};
@@ -32,7 +32,7 @@ const DRILL_INTERVAL: Millis = 365 * 24 * 60 * 60 * 1000;
 
 /// An order, with the version in which it was read.
 pub struct Found {
-    pub order: ServiceOrder,
+    pub order: Order,
     pub version: u64,
 }
 
@@ -74,7 +74,7 @@ impl Found {
 
 /// Returns the version, plan and request that the customer asked for last.
 #[must_use]
-pub fn latest(order: &ServiceOrder) -> (&OfferVersion, &PlanName, &SealedPart) {
+pub fn latest(order: &Order) -> (&OfferVersion, &PlanName, &SealedPart) {
     let present = (&order.version, &order.plan, &order.request);
     order.wanted.as_ref().map_or(present, |wanted| (&wanted.version, &wanted.plan, &wanted.request))
 }
@@ -144,7 +144,7 @@ pub enum Due {
 
 impl Due {
     #[must_use]
-    pub fn of(order: &ServiceOrder, now: Millis) -> Option<Self> {
+    pub fn of(order: &Order, now: Millis) -> Option<Self> {
         let serves = order.serves(now);
         let proven = order.drill.map(|drill| drill.at).or(order.activated).unwrap_or(now);
         Some(match (order.state, order.wanted.as_ref().filter(|_| serves)) {
@@ -163,7 +163,7 @@ impl Due {
 
     /// Returns true if `order serve` leaves this work to a person.
     #[must_use]
-    pub const fn needs_a_person(self, order: &ServiceOrder) -> bool {
+    pub const fn needs_a_person(self, order: &Order) -> bool {
         order.is_by_hand() || matches!(self, Self::Approval | Self::Drill | Self::Incident)
     }
 
@@ -183,7 +183,7 @@ impl Due {
 
     /// Returns the command that does the work.
     #[must_use]
-    pub fn command(self, order: &ServiceOrder) -> String {
+    pub fn command(self, order: &Order) -> String {
         let name = &order.name;
         match self {
             Self::Approval => format!("verbund approve order {name}"),
@@ -219,13 +219,13 @@ pub async fn waiting(lists: &impl Lists) -> Result<Vec<(Due, Waits)>, Failure> {
 }
 
 /// Returns the orders for which a provider has work, by its kind.
-async fn work_of(lists: &impl Lists, own: &OrgName) -> Result<BTreeMap<Due, Vec<Arc<ServiceOrder>>>, Failure> {
+async fn work_of(lists: &impl Lists, own: &OrgName) -> Result<BTreeMap<Due, Vec<Arc<Order>>>, Failure> {
     let (now, mut all) = (now(), BTreeMap::<Due, Vec<_>>::new());
     let incidents = lists.all_typed::<Incident>(Kind::Incident).await?;
     let troubled: BTreeSet<&OrderName> =
         incidents.iter().filter(|one| !one.resolved).map(|one| &one.workload).collect();
     let selector = format!("status.provider={own},status.state!=closed");
-    for order in lists.selected(Kind::Order, &selector, |order: &ServiceOrder| order.provider == *own).await? {
+    for order in lists.selected(Kind::Order, &selector, |order: &Order| order.provider == *own).await? {
         for due in Due::of(&order, now).into_iter().chain(troubled.contains(&order.name).then_some(Due::Incident)) {
             all.entry(due).or_default().push(Arc::clone(&order));
         }

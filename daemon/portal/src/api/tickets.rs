@@ -5,7 +5,7 @@ use std::sync::Arc;
 use http::StatusCode;
 use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
-use verbund_model::catalogue::ServiceOrder;
+use verbund_model::catalogue::Order;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Command, OrgName, TicketName};
 use verbund_operations::cache::lists::Lists as _;
@@ -18,7 +18,7 @@ use crate::exchange::{Call, Reply, not_found};
 
 /// Returns true if an organisation must act on a ticket, or is the customer of its order.
 pub fn is_visible(mirror: &Mirror, ticket: &Ticket, organisation: &OrgName) -> bool {
-    let order = mirror.one_typed::<ServiceOrder>(Kind::Order, ticket.order.as_str());
+    let order = mirror.one_typed::<Order>(Kind::Order, ticket.order.as_str());
     ticket.organisation == *organisation
         || order.is_some_and(|order| order.customer == *organisation && order.provider == ticket.organisation)
 }
@@ -67,7 +67,7 @@ pub async fn open(call: Arc<Call>, kind: Kind) -> Result<Reply, Failure> {
     }
 
     let (about, command) = if kind == Kind::Incident {
-        let order = client.named::<ServiceOrder>(Kind::Order, workload.as_str()).await?;
+        let order = client.named::<Order>(Kind::Order, workload.as_str()).await?;
         let customer =
             order.map(|order| order.customer.clone()).filter(|customer| *customer == call.caller.organisation);
         (

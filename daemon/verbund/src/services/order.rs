@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now, say};
-use verbund_model::catalogue::{Decimal, OrderName, OrderState, OrderStep, ServiceOrder};
+use verbund_model::catalogue::{Decimal, Order, OrderName, OrderState, OrderStep};
 use verbund_model::local::Month;
 use verbund_model::view::Kind;
 use verbund_model::{CatalogueName, UnitName};
@@ -155,7 +155,7 @@ pub async fn delete(app: &App, client: &Client, delete: Delete) -> Result<Exit, 
 
 /// Says how many orders continue without an entry that is about to be deleted.
 pub async fn warn_of_orders(client: &Client, entry: &CatalogueName) {
-    let is_open = |order: &ServiceOrder| !order.state.is_final();
+    let is_open = |order: &Order| !order.state.is_final();
     // A site of an earlier release does not know orders.
     let open = client.selected(Kind::Order, &format!("spec.entry={entry}"), is_open).await.unwrap_or_default();
     if !open.is_empty() {

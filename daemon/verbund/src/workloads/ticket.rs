@@ -5,7 +5,7 @@ use clap::{Args, Subcommand};
 use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, say};
-use verbund_model::catalogue::ServiceOrder;
+use verbund_model::catalogue::Order;
 use verbund_model::view::{Kind, Resource};
 use verbund_model::{Command, OrgName, TicketName, WorkloadName};
 use verbund_operations::cache::lists::Lists as _;
@@ -131,7 +131,7 @@ pub async fn create_incident(app: &App, args: CreateIncident) -> Result<Exit, Fa
     let client = app.client()?;
 
     let about = t!("about-open-incident", name = name.to_string());
-    let order = client.named::<ServiceOrder>(Kind::Order, workload.as_str()).await.ok().flatten();
+    let order = client.named::<Order>(Kind::Order, workload.as_str()).await.ok().flatten();
     let own = client.own_organisation().await.filter(|own| order.is_some_and(|order| order.customer == *own));
     let customer = customer.or(own);
     app.change(&client, one(about, Command::OpenIncident { name, workload, reason, customer })).await

@@ -7,8 +7,8 @@ use p384::ecdsa::signature::Signer as _;
 use verbund_identity::directive::{Distrust, LogPlace, MAX_SIGNATURES, add_signature, from_file, to_file};
 use verbund_identity::{Directive, DirectiveError, PureVerifier, key_id, log_end_message, sha256};
 use verbund_model::resource::{
-    Absence, AbsentNode, CoordinatorSet, Der, DirectiveSignature, ExcludedSite, Federation, LogEnd, Order, Recovery,
-    SignedDirective, SignedLogEnd,
+    Absence, AbsentNode, CoordinatorSet, Der, DirectiveAction, DirectiveSignature, ExcludedSite, Federation, LogEnd,
+    Recovery, SignedDirective, SignedLogEnd,
 };
 use verbund_model::{Algorithm, FederationId, KeyId, NodeId, OrgName, PublicKey, SiteName};
 
@@ -36,13 +36,13 @@ fn site(name: &str) -> ExcludedSite {
     }
 }
 
-fn site_order() -> Order {
+fn site_order() -> DirectiveAction {
     let ExcludedSite { site, nodes, keys } = site("nord");
-    Order::ExcludeSite { site, nodes, keys, reason: "Schlüssel entwendet".to_owned() }
+    DirectiveAction::ExcludeSite { site, nodes, keys, reason: "Schlüssel entwendet".to_owned() }
 }
 
-fn organisation_order() -> Order {
-    Order::ExcludeOrganisation {
+fn organisation_order() -> DirectiveAction {
+    DirectiveAction::ExcludeOrganisation {
         organisation: OrgName::new("dataport").unwrap(),
         below: BTreeSet::from([OrgName::new("hamburg").unwrap()]),
         sites: vec![site("nord"), site("west")],
@@ -67,14 +67,14 @@ fn log_end(node: u32, index: u64) -> SignedLogEnd {
     SignedLogEnd { end, signature: Der(vec![7; 64]) }
 }
 
-fn recovery_order() -> Order {
+fn recovery_order() -> DirectiveAction {
     let absent = |node: u32, absence, seen| AbsentNode {
         node: NodeId::mint(0, node),
         site: SiteName::new(format!("s{node}")).unwrap(),
         absence,
         seen,
     };
-    Order::Recover(Recovery {
+    DirectiveAction::Recover(Recovery {
         survivor: NodeId::mint(0, 4),
         ends: vec![log_end(4, 120), log_end(5, 118)],
         absent: vec![absent(1, Absence::Destroyed, Some(124)), absent(2, Absence::ForkRiskAccepted, None)],
@@ -82,7 +82,7 @@ fn recovery_order() -> Order {
     })
 }
 
-fn directive(order: Order) -> Directive {
+fn directive(order: DirectiveAction) -> Directive {
     Directive {
         v: 1,
         federation: federation().id,
@@ -200,7 +200,7 @@ fn directive_for_another_federation_or_generation_is_refused() {
 fn directive_cannot_exclude_a_coordinators_key() {
     let key = key_id(&coordinator(4).1);
     let ExcludedSite { site, nodes, .. } = site("nord");
-    let order = Order::ExcludeSite { site, nodes, keys: BTreeSet::from([key]), reason: "r".to_owned() };
+    let order = DirectiveAction::ExcludeSite { site, nodes, keys: BTreeSet::from([key]), reason: "r".to_owned() };
     assert_eq!(verify(&signed(&directive(order), &[1, 2, 3])), Err(DirectiveError::NamesCoordinator { key }));
 }
 
@@ -214,9 +214,9 @@ fn exclusion_stays_valid_in_later_generations() {
 #[test]
 fn survivor_must_have_the_longest_log() {
     let of = |change: &dyn Fn(&mut Recovery)| {
-        let Order::Recover(mut recovery) = recovery_order() else { panic!("not a recovery") };
+        let DirectiveAction::Recover(mut recovery) = recovery_order() else { panic!("not a recovery") };
         change(&mut recovery);
-        verify(&signed(&directive(Order::Recover(recovery)), &[1, 2, 3])).map(drop)
+        verify(&signed(&directive(DirectiveAction::Recover(recovery)), &[1, 2, 3])).map(drop)
     };
     assert_eq!(of(&|_| ()), Ok(()));
 
@@ -262,7 +262,7 @@ fn survivor_must_have_the_longest_log() {
 
 #[test]
 fn log_end_signature_covers_every_field() {
-    let Order::Recover(recovery) = recovery_order() else { panic!("not a recovery") };
+    let DirectiveAction::Recover(recovery) = recovery_order() else { panic!("not a recovery") };
     let end = &recovery.ends[0].end;
     let message = log_end_message(end);
 
@@ -356,17 +356,18 @@ fn payload_is_parsed_strictly() {
     rule(|d| d.predecessor = sha256(b"another"), "predecessor");
 
     for reason in ["", "  ", "two\nlines"] {
-        let Order::ExcludeOrganisation { organisation, below, sites, keys, .. } = organisation_order() else {
+        let DirectiveAction::ExcludeOrganisation { organisation, below, sites, keys, .. } = organisation_order() else {
             panic!()
         };
-        let order = Order::ExcludeOrganisation { organisation, below, sites, keys, reason: reason.to_owned() };
+        let order =
+            DirectiveAction::ExcludeOrganisation { organisation, below, sites, keys, reason: reason.to_owned() };
         let read = Directive::from_payload(&directive(order).to_payload());
         assert!(matches!(read, Err(DirectiveError::Rule { field: "reason", .. })), "{reason:?}");
     }
 
     rule(
         |d| {
-            if let Order::ExcludeOrganisation { sites, .. } = &mut d.order {
+            if let DirectiveAction::ExcludeOrganisation { sites, .. } = &mut d.order {
                 sites.push(sites[0].clone());
             }
         },

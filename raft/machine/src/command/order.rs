@@ -7,8 +7,8 @@ mod ties;
 use std::collections::BTreeSet;
 
 use verbund_model::catalogue::{
-    Approval, LifeCycle, Offer, OfferVersion, OrderExport, OrderName, OrderState, OrderStep, OrderTerms, RestoreDrill,
-    SealedPart, ServiceOrder, WantedChange,
+    Approval, LifeCycle, Offer, OfferVersion, Order, OrderExport, OrderName, OrderState, OrderStep, OrderTerms,
+    RestoreDrill, SealedPart, WantedChange,
 };
 use verbund_model::local::months_later;
 use verbund_model::phrase::{self, Phrase};
@@ -35,7 +35,7 @@ impl CommandContext<'_> {
             return Ok(self.changed());
         }
 
-        let found = self.existing::<ServiceOrder>(name)?;
+        let found = self.existing::<Order>(name)?;
         let (version, order) = (found.version, found.value.clone());
         if let OrderStep::Usage { unit, quantity, month } = step {
             return self.report_usage(&order, unit, *quantity, *month);
@@ -54,14 +54,14 @@ impl CommandContext<'_> {
     }
 
     /// Stores an order. Deletes the versions that only its former content needed.
-    fn put_order(&mut self, order: ServiceOrder) {
+    fn put_order(&mut self, order: Order) {
         let before = self.state.order(&order.name).map(|held| held.value.entry.clone());
         self.put(order);
         before.iter().for_each(|entry| self.forget_versions(entry));
     }
 
     /// Returns the order after a step. Fails if its state does not allow the step.
-    fn after(&self, order: &ServiceOrder, step: &OrderStep) -> Result<ServiceOrder, Refusal> {
+    fn after(&self, order: &Order, step: &OrderStep) -> Result<Order, Refusal> {
         use {OrderState as O, OrderStep as S};
         let (name, now, same) = (&order.name, self.now, order.clone());
         let checked = |reason: &String| form::text("reason", reason, true).map(|()| Some(reason.clone()));
@@ -74,31 +74,31 @@ impl CommandContext<'_> {
         Ok(match (step, order.state, wanted) {
             (S::Change { version, plan, consent, request }, ..) if order.serves(now) => {
                 let wanted = Some(self.wanted(order, version, plan, request)?);
-                ServiceOrder { wanted, consent: self.checked_consent(consent)?, reason: None, ..same }
+                Order { wanted, consent: self.checked_consent(consent)?, reason: None, ..same }
             }
             (S::End {}, O::Waiting, _) => self.entering(order, O::Withdrawn, None),
             (S::End {}, O::Providing | O::Active, _) => self.ending(order),
             (S::End {}, O::Ending, _) if order.provider_excluded && !has_workload => self.ending(order),
             (S::End {}, state, _) if state.is_final() || matches!(state, O::Ending | O::Retained) => same,
-            (S::ReleaseData {}, O::Retained, _) => ServiceOrder { until: order.until.min(Some(now)), ..same },
+            (S::ReleaseData {}, O::Retained, _) => Order { until: order.until.min(Some(now)), ..same },
 
             (S::Approve {}, O::Waiting, _) => self.entering(order, O::Providing, None),
             (S::Approve {}, _, Some(wanted)) => {
-                ServiceOrder { wanted: Some(WantedChange { approved: true, ..wanted.clone() }), ..same }
+                Order { wanted: Some(WantedChange { approved: true, ..wanted.clone() }), ..same }
             }
             (S::Refuse { reason }, O::Waiting, _) => {
-                ServiceOrder { reason: checked(reason)?, ..self.entering(order, O::Refused, None) }
+                Order { reason: checked(reason)?, ..self.entering(order, O::Refused, None) }
             }
-            (S::Refuse { reason }, _, Some(_)) => ServiceOrder { reason: checked(reason)?, wanted: None, ..same },
+            (S::Refuse { reason }, _, Some(_)) => Order { reason: checked(reason)?, wanted: None, ..same },
             (S::SetAccess { access }, state, _) if state == O::Providing || order.serves(now) => {
                 self.check_sealed_part("access", access, [&order.customer, &order.provider])?;
-                ServiceOrder { access: Some(access.clone()), ..same }
+                Order { access: Some(access.clone()), ..same }
             }
             (S::Provided {}, O::Providing, _) if order.access.is_none() => {
                 return Err(conflict(phrase::order_lacks_access(name)));
             }
             (S::Provided {}, O::Providing, _) => {
-                ServiceOrder { activated: Some(now), has_workload, ..self.entering(order, O::Active, None) }
+                Order { activated: Some(now), has_workload, ..self.entering(order, O::Active, None) }
             }
             (S::Provided {}, _, Some(wanted)) => {
                 self.check_room_for_lines(name)?;
@@ -108,16 +108,16 @@ impl CommandContext<'_> {
                     check_promises(&order.entry, offer, &workload.value)?;
                 }
                 let shared_workload = offer.and_then(|offer| offer.workload);
-                ServiceOrder { version, plan, request, has_workload, shared_workload, wanted: None, ..same }
+                Order { version, plan, request, has_workload, shared_workload, wanted: None, ..same }
             }
             // A workload may have left data, which the next attempt must not find.
             (S::Fail { reason }, O::Providing, _) if self.state.last_owner(name).is_some() => {
-                ServiceOrder { reason: checked(reason)?, ..self.ending(order) }
+                Order { reason: checked(reason)?, ..self.ending(order) }
             }
             (S::Fail { reason }, O::Providing, _) => {
-                ServiceOrder { reason: checked(reason)?, ..self.entering(order, O::Failed, None) }
+                Order { reason: checked(reason)?, ..self.entering(order, O::Failed, None) }
             }
-            (S::Terminate { reason }, O::Active, _) => ServiceOrder { reason: checked(reason)?, ..self.ending(order) },
+            (S::Terminate { reason }, O::Active, _) => Order { reason: checked(reason)?, ..self.ending(order) },
             (S::Stopped {}, O::Ending, _) => {
                 is_over()?;
                 if has_workload {
@@ -128,18 +128,18 @@ impl CommandContext<'_> {
             (S::Cleared {}, O::Retained, _) => is_over().map(|()| self.entering(order, last_state(order), None))?,
             (S::Exported { digest }, ..) if order.serves(now) => {
                 let wanted = wanted.map(|wanted| WantedChange { exported: true, ..wanted.clone() });
-                ServiceOrder { export: Some(OrderExport { digest: *digest, at: now }), wanted, ..same }
+                Order { export: Some(OrderExport { digest: *digest, at: now }), wanted, ..same }
             }
             (S::Drilled { seconds }, ..) if order.serves(now) => {
-                ServiceOrder { drill: Some(RestoreDrill { at: now, seconds: *seconds }), ..same }
+                Order { drill: Some(RestoreDrill { at: now, seconds: *seconds }), ..same }
             }
             _ => return Err(not_possible(order)),
         })
     }
 
     /// Returns the order in another state. Access data and a wanted change stay only while there is a service.
-    fn entering(&self, order: &ServiceOrder, state: OrderState, until: Option<Millis>) -> ServiceOrder {
-        let mut next = ServiceOrder { state, since: self.now, until, ..order.clone() };
+    fn entering(&self, order: &Order, state: OrderState, until: Option<Millis>) -> Order {
+        let mut next = Order { state, since: self.now, until, ..order.clone() };
         if !next.serves(self.now) {
             (next.access, next.wanted) = (None, None);
         }
@@ -147,7 +147,7 @@ impl CommandContext<'_> {
     }
 
     /// Returns the order after notice was given. The periods count only if it is active, between two members.
-    fn ending(&self, order: &ServiceOrder) -> ServiceOrder {
+    fn ending(&self, order: &Order) -> Order {
         if !self.is_member(&order.provider) && self.state.workload(&order.name).is_none() {
             return self.entering(order, OrderState::Closed, None);
         }
@@ -159,12 +159,12 @@ impl CommandContext<'_> {
         self.entering(order, OrderState::Ending, Some(until))
     }
 
-    fn terms(&self, order: &ServiceOrder) -> OrderTerms {
+    fn terms(&self, order: &Order) -> OrderTerms {
         self.state.offer(&order.entry, &order.version).map(|offer| offer.terms).unwrap_or_default()
     }
 
     /// Returns how long the data is kept. An order that was never active has none.
-    fn retention(&self, order: &ServiceOrder) -> Millis {
+    fn retention(&self, order: &Order) -> Millis {
         order.activated.map_or(0, |_| u64::from(self.terms(order).retention_days) * DAY)
     }
 
@@ -180,10 +180,10 @@ impl CommandContext<'_> {
         (entry, version, plan): (&CatalogueName, &OfferVersion, &PlanName),
         consent: &BTreeSet<SiteName>,
         request: &SealedPart,
-    ) -> Result<ServiceOrder, Refusal> {
-        let is_again = |old: &ServiceOrder| old.customer == *customer && old.state.is_abandoned();
+    ) -> Result<Order, Refusal> {
+        let is_again = |old: &Order| old.customer == *customer && old.state.is_abandoned();
         if !self.state.order(name).is_some_and(|old| is_again(&old.value)) {
-            self.absent::<ServiceOrder>(name)?;
+            self.absent::<Order>(name)?;
             within(phrase::orders_of_organisation, self.state.index.counts_of(customer).orders + 1, MAX_ORDERS)?;
         }
         self.absent::<Workload>(name)?;
@@ -197,7 +197,7 @@ impl CommandContext<'_> {
             if approval(&offer, plan)? == Approval::Manual { OrderState::Waiting } else { OrderState::Providing };
         self.check_sealed_part("request", request, [customer, provider])?;
 
-        Ok(ServiceOrder {
+        Ok(Order {
             name: name.clone(),
             customer: customer.clone(),
             entry: entry.clone(),
@@ -239,7 +239,7 @@ impl CommandContext<'_> {
     /// Returns a change within the order's version, or to the present version of the same provider's entry.
     fn wanted(
         &self,
-        order: &ServiceOrder,
+        order: &Order,
         version: &OfferVersion,
         plan: &PlanName,
         request: &SealedPart,
@@ -296,7 +296,7 @@ fn approval(offer: &Offer, name: &PlanName) -> Result<Approval, Refusal> {
 }
 
 /// Returns the state of an order whose data is deleted. One that was never active can be placed again.
-const fn last_state(order: &ServiceOrder) -> OrderState {
+const fn last_state(order: &Order) -> OrderState {
     match (order.activated, &order.reason) {
         (Some(_), _) => OrderState::Closed,
         (None, Some(_)) => OrderState::Failed,
@@ -304,6 +304,6 @@ const fn last_state(order: &ServiceOrder) -> OrderState {
     }
 }
 
-fn not_possible(order: &ServiceOrder) -> Refusal {
-    conflict(phrase::step_not_possible(label::<ServiceOrder>(&order.name), order.state.as_str()))
+fn not_possible(order: &Order) -> Refusal {
+    conflict(phrase::step_not_possible(label::<Order>(&order.name), order.state.as_str()))
 }

@@ -1,7 +1,7 @@
 //! The indexes of orders, statements and earlier versions of catalogue entries.
 
 use imbl::{OrdMap, OrdSet};
-use verbund_model::catalogue::{MonthlyStatement, OfferVersion, OrderName, ServiceOrder};
+use verbund_model::catalogue::{MonthlyStatement, OfferVersion, Order, OrderName};
 use verbund_model::local::Month;
 use verbund_model::resource::Millis;
 use verbund_model::{CatalogueName, OrgName, WorkloadName};
@@ -37,7 +37,7 @@ pub(crate) enum Due {
 }
 
 impl Orders {
-    pub(super) fn order(&mut self, order: &ServiceOrder, present: bool) {
+    pub(super) fn order(&mut self, order: &Order, present: bool) {
         let name = &order.name;
         for version in order.versions() {
             self.of_version.set(&(order.entry.clone(), version.clone()), name.clone(), present);

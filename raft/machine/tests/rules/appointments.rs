@@ -6,7 +6,7 @@ use verbund_machine::limits::{
     APPOINTMENT_NOTICE, COORDINATOR_GRACE, COORDINATOR_LIFE, MAX_APPOINTMENTS, MAX_SITE_SIGNATURES,
 };
 use verbund_model::resource::{
-    Action, Appointment, CoordinatorSet, CryptoProfile, Der, KeyOwner, Order, SiteSignature,
+    Action, Appointment, CoordinatorSet, CryptoProfile, Der, DirectiveAction, KeyOwner, SiteSignature,
 };
 use verbund_model::{Accepted, Algorithm, Command, Hash, NodeId, Outcome, Refusal};
 
@@ -350,7 +350,7 @@ fn excluded_sites_do_not_count_for_an_appointment() {
     let at = land.only().effective.unwrap();
 
     let exclude = |f: &Federation, site: &str, after: Option<(u64, Hash)>| {
-        let order: Order = f.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
+        let order: DirectiveAction = f.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap();
         let directive = directive(f, order, after);
         let hash = verbund_identity::sha256(&directive.to_payload());
         (Command::RecordDirective { directive: signed_by(&directive, &[f.coordinator(1), f.coordinator(2)]) }, hash)

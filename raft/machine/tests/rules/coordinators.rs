@@ -1,7 +1,7 @@
 //! Coordinators' keys count for one year after their last use, and for exclusions half a year longer.
 
 use verbund_machine::limits::{COORDINATOR_GRACE, COORDINATOR_LIFE, PROOF_STEP};
-use verbund_model::resource::{Action, CoordinatorLife, Millis, Order};
+use verbund_model::resource::{Action, CoordinatorLife, DirectiveAction, Millis};
 use verbund_model::{Accepted, Command, Outcome, Refusal};
 
 use crate::exclusions::{directive, signed_by};
@@ -123,7 +123,7 @@ fn lapsed_key_cannot_be_renewed() {
 }
 
 fn exclusion(f: &Federation) -> verbund_identity::Directive {
-    let order = Order::ExcludeSite {
+    let order = DirectiveAction::ExcludeSite {
         site: name("geist"),
         nodes: [].into(),
         keys: [].into(),

@@ -110,7 +110,7 @@ fn invalid_directive_proposals_are_refused() {
     refused(&mut scenario, &first, by(&[&first], &later), "record that one first");
 
     let recovery = crate::recoveries::recovery(&scenario, 2, &[0, 1]);
-    let recovery = Directive { order: verbund_model::resource::Order::Recover(recovery), ..drawn.clone() };
+    let recovery = Directive { order: verbund_model::resource::DirectiveAction::Recover(recovery), ..drawn.clone() };
     refused(&mut scenario, &first, by(&[&first], &recovery), "travels as a file");
 
     // Control: the unchanged directive is accepted.

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use verbund_identity::Directive;
 use verbund_machine::{Alarm, Membership, voter_plan};
 use verbund_model::resource::{
-    Action, Cause, CopyRole, DirectiveSignature, FailoverAuthority, FenceLevel, InvitationUse, Mode, NodeStanding,
-    Order, SignedDirective, Standby, Standing, UserRole, Waiting,
+    Action, Cause, CopyRole, DirectiveAction, DirectiveSignature, FailoverAuthority, FenceLevel, InvitationUse, Mode,
+    NodeStanding, SignedDirective, Standby, Standing, UserRole, Waiting,
 };
 use verbund_model::{Accepted, Command, Hash, NodeId, Outcome, Phrase, Refusal};
 use verbund_planner::Protection;
@@ -21,16 +21,16 @@ use crate::support::keys::Signer;
 use CopyRole::{Active, Standby as Reserved, Stopping};
 
 /// Returns the order that excludes a site, as the state composes it.
-pub fn site_order(federation: &Federation, site: &str) -> Order {
+pub fn site_order(federation: &Federation, site: &str) -> DirectiveAction {
     federation.state.exclude_site_order(&name(site), "Schlüssel entwendet").unwrap()
 }
 
-pub fn organisation_order(federation: &Federation, organisation: &str) -> Order {
+pub fn organisation_order(federation: &Federation, organisation: &str) -> DirectiveAction {
     federation.state.exclude_organisation_order(&name(organisation), "Schlüssel entwendet", 100).unwrap()
 }
 
 /// Returns the first directive, or one that follows `after`.
-pub fn directive(federation: &Federation, order: Order, after: Option<(u64, Hash)>) -> Directive {
+pub fn directive(federation: &Federation, order: DirectiveAction, after: Option<(u64, Hash)>) -> Directive {
     let found = &federation.state.federation().value;
     let (number, predecessor) = after.map_or((1, found.id.0), |(number, hash)| (number + 1, hash));
     Directive {
@@ -62,7 +62,7 @@ fn record(federation: &Federation, directive: &Directive) -> Command {
     Command::RecordDirective { directive: signed_by(directive, &signers) }
 }
 
-pub fn exclude(scenario: &mut Scenario, order: Order) -> Hash {
+pub fn exclude(scenario: &mut Scenario, order: DirectiveAction) -> Hash {
     let directive = directive(&scenario.federation, order, None);
     let command = record(&scenario.federation, &directive);
     let by = scenario.node(0);
@@ -73,7 +73,7 @@ pub fn exclude(scenario: &mut Scenario, order: Order) -> Hash {
 /// Records the exclusion of an unknown site.
 pub fn exclude_unknown_site(scenario: &mut Scenario) {
     let reason = "nie dagewesen".to_owned();
-    exclude(scenario, Order::ExcludeSite { site: name("geist"), nodes: [].into(), keys: [].into(), reason });
+    exclude(scenario, DirectiveAction::ExcludeSite { site: name("geist"), nodes: [].into(), keys: [].into(), reason });
 }
 
 /// Opens a session while that is still possible.
@@ -189,7 +189,7 @@ fn directive_needs_signatures_of_m_coordinators() {
     moved.payload = signed_by(&Directive { issued: 1, ..good.clone() }, &[]).payload;
     tried(&mut scenario, moved, "is not one of coordinator");
 
-    let of_coordinator = Order::ExcludeSite {
+    let of_coordinator = DirectiveAction::ExcludeSite {
         site: name("site-b"),
         nodes: [].into(),
         keys: [coordinators[2].id].into(),
@@ -223,7 +223,7 @@ fn directive_is_bound_to_federation_generation_and_coordinators() {
 
     // A recovery is only valid in its own kind of entry, never in a command.
     let recovery = crate::recoveries::recovery(&scenario, 2, &[0, 1]);
-    let (refusal, _) = tried(&mut scenario, &Directive { order: Order::Recover(recovery), ..good.clone() });
+    let (refusal, _) = tried(&mut scenario, &Directive { order: DirectiveAction::Recover(recovery), ..good.clone() });
     assert!(matches!(refusal, Refusal::NotEnabled { .. }), "{refusal:?}");
 
     let later = Directive { coordinator_set_version: 2, ..good.clone() };
@@ -502,12 +502,13 @@ fn exclusion_covers_sub_organisations_and_offerings() {
 #[test]
 fn exclusion_covers_keys_missing_in_the_order() {
     let mut scenario = Scenario::new();
-    let Order::ExcludeOrganisation { organisation, below, reason, .. } = organisation_order(&scenario.federation, "b")
+    let DirectiveAction::ExcludeOrganisation { organisation, below, reason, .. } =
+        organisation_order(&scenario.federation, "b")
     else {
         panic!("not an exclusion of an organisation")
     };
     let (sites, keys) = (vec![], [].into());
-    let order = Order::ExcludeOrganisation { organisation, below, sites, keys, reason };
+    let order = DirectiveAction::ExcludeOrganisation { organisation, below, sites, keys, reason };
     let told = scenario.federation.state.impact(&order, scenario.federation.clock);
     assert_eq!(told.unnamed, told.keys, "the order must name none of the keys");
     let node = scenario.node(1);
@@ -554,10 +555,12 @@ fn preview_shows_the_effect_on_the_quorum() {
 fn preview_lists_nodes_and_keys_that_the_excluded_site_does_not_own() {
     let scenario = Scenario::new();
     let one = site_order(&scenario.federation, "site-b");
-    let Order::ExcludeSite { site, mut nodes, mut keys, reason } = one else { panic!("not an exclusion of a site") };
+    let DirectiveAction::ExcludeSite { site, mut nodes, mut keys, reason } = one else {
+        panic!("not an exclusion of a site")
+    };
     nodes.insert(NodeId(3));
     keys.insert(scenario.node(2).id);
-    let wrong = Order::ExcludeSite { site, nodes, keys, reason };
+    let wrong = DirectiveAction::ExcludeSite { site, nodes, keys, reason };
     let strays = scenario.federation.state.impact(&wrong, scenario.federation.clock).strays;
     let wanted = ["node 0.3".to_owned(), format!("key {}", scenario.node(2).id)];
     assert_eq!(strays, wanted.into());

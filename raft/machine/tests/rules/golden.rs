@@ -12,10 +12,10 @@ use verbund_lease::Statement as Stated;
 use verbund_machine::{AuditRecord, Entry, LogEntry, LogId, Membership, Restore, State};
 use verbund_model::local::Weekday;
 use verbund_model::resource::{
-    Action, AdmissionRequest, AuthorityStep, ChangeKind, Coordinates, CoordinatorSet, Der, DirectiveSignature,
-    ExcludedSite, FailoverAuthority, FenceLevel, Freeze, Maintenance, MembershipId, Millis, Mode, Operator, Order,
-    Recipient, ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, UserRole, Voucher,
-    Waiting, Window, WorkloadSpec,
+    Action, AdmissionRequest, AuthorityStep, ChangeKind, Coordinates, CoordinatorSet, Der, DirectiveAction,
+    DirectiveSignature, ExcludedSite, FailoverAuthority, FenceLevel, Freeze, Maintenance, MembershipId, Millis, Mode,
+    Operator, Recipient, ReportedFinding, Sealed, SignedDirective, SignedFinding, SiteFacts, SiteSignature, UserRole,
+    Voucher, Waiting, Window, WorkloadSpec,
 };
 use verbund_model::{Command, Hash, NodeId, Outcome};
 
@@ -372,13 +372,13 @@ fn exclusions(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         Command::RecordDirective { directive: SignedDirective { payload: Der(payload), signatures } }
     };
 
-    let west = || Order::ExcludeSite {
+    let west = || DirectiveAction::ExcludeSite {
         site: name("west"),
         nodes: [NodeId(2)].into(),
         keys: [root.signer.id, issuing.signer.id, node.id].into(),
         reason: "Schlüssel „west“ entwendet".to_owned(),
     };
-    let ghost = Order::ExcludeOrganisation {
+    let ghost = DirectiveAction::ExcludeOrganisation {
         organisation: name("geist"),
         below: [name("geist-sub")].into(),
         sites: vec![ExcludedSite { site: name("spuk"), nodes: [].into(), keys: [].into() }],

@@ -1,7 +1,9 @@
 //! Golden bytes of format 3: what coordinators and organisations do together in the log.
 
 use verbund_identity::Directive;
-use verbund_model::resource::{Action, Der, FailoverAuthority, Mode, Order, OrgRole, SignedDirective, UserRole};
+use verbund_model::resource::{
+    Action, Der, DirectiveAction, FailoverAuthority, Mode, OrgRole, SignedDirective, UserRole,
+};
 use verbund_model::{Command, Hash, Outcome};
 
 use crate::exclusions::signed_by;
@@ -69,7 +71,7 @@ fn together(federation: verbund_model::FederationId) -> Vec<Vec<u8>> {
         predecessor: federation.0,
         coordinator_set_version: 1,
         issued: at,
-        order: Order::ExcludeOrganisation {
+        order: DirectiveAction::ExcludeOrganisation {
             organisation: name("amt"),
             below: [].into(),
             sites: Vec::new(),

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 use verbund_machine::{Entry, LogEntry};
-use verbund_model::catalogue::{MonthlyStatement, OrderState, OrderStep, SealedPart, ServiceOrder};
+use verbund_model::catalogue::{MonthlyStatement, Order, OrderState, OrderStep, SealedPart};
 use verbund_model::resource::{
     ClusterSpec, CopyPhase, CopyReport, Der, FailoverAuthority, Millis, Mode, Network, OrganisationKey, Recipient,
     UserRole, WorkloadSpec,
@@ -160,7 +160,7 @@ impl Market {
         self.refused(&self.author(&step), order(step), part);
     }
 
-    pub fn order(&self) -> ServiceOrder {
+    pub fn order(&self) -> Order {
         self.scenario.federation.state.order(&name("db")).unwrap().value.clone()
     }
 

@@ -1,7 +1,7 @@
 //! The states of an order, who may change them, and what an order ties to its workload.
 
 use serde_json::json;
-use verbund_model::catalogue::{OrderState as State, OrderStep as Step, ServiceOrder};
+use verbund_model::catalogue::{Order, OrderState as State, OrderStep as Step};
 use verbund_model::local::{Month, months_later};
 use verbund_model::resource::{Action, CopyPhase, Schutzbedarf, UserRole};
 use verbund_model::{Accepted, Command, Hash};
@@ -267,7 +267,7 @@ fn exclusion_of_the_provider_does_not_shorten_a_notice_period() {
     market.step(Step::End {});
     let before = market.order();
     exclude_provider(&mut market);
-    assert_eq!(market.order(), ServiceOrder { provider_excluded: true, ..before });
+    assert_eq!(market.order(), Order { provider_excluded: true, ..before });
 }
 
 #[test]

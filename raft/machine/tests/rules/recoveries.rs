@@ -4,8 +4,8 @@
 use verbund_identity::{Directive, PureVerifier, log_end_message};
 use verbund_machine::{Alarm, Applied, LogEntry, LogId, Membership, RecordedEntry, RecoveryError, State, voter_plan};
 use verbund_model::resource::{
-    Absence, AbsentNode, Address, Der, FailoverAuthority, KeyOwner, LogEnd, Mode, NodeStanding, Order, Recovery,
-    SignedDirective, SignedLogEnd, Standing,
+    Absence, AbsentNode, Address, Der, DirectiveAction, FailoverAuthority, KeyOwner, LogEnd, Mode, NodeStanding,
+    Recovery, SignedDirective, SignedLogEnd, Standing,
 };
 use verbund_model::{Accepted, Algorithm, Command, NodeId, Outcome, Refusal};
 
@@ -53,7 +53,7 @@ pub fn recovery(scenario: &Scenario, survivor: usize, absent: &[usize]) -> Recov
 }
 
 fn ordered(scenario: &Scenario, recovery: Recovery) -> SignedDirective {
-    let directive = directive(&scenario.federation, Order::Recover(recovery), None);
+    let directive = directive(&scenario.federation, DirectiveAction::Recover(recovery), None);
     signed_by(&directive, &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)])
 }
 
@@ -379,7 +379,7 @@ fn exclusion_can_be_recorded_after_the_recovery() {
 
     // The quorum was lost before the exclusion was recorded, so the recovery has the next number.
     let after = Some((1, Directive::hash_of(&exclusion)));
-    let order = Order::Recover(recovery(&scenario, 2, &[0, 1]));
+    let order = DirectiveAction::Recover(recovery(&scenario, 2, &[0, 1]));
     let second = directive(&scenario.federation, order, after);
     let second = signed_by(&second, &[scenario.federation.coordinator(0), scenario.federation.coordinator(1)]);
 
@@ -440,7 +440,7 @@ fn recovery_bytes_are_unchanged() {
         predecessor: federation.id.0,
         coordinator_set_version: federation.coordinators.version,
         issued: 8,
-        order: Order::Recover(Recovery {
+        order: DirectiveAction::Recover(Recovery {
             survivor,
             ends: vec![SignedLogEnd { end, signature }],
             absent: vec![absent],

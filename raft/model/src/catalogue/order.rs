@@ -12,8 +12,8 @@ use crate::resource::{Der, Millis, Recipient, words};
 
 /// A customer's order of a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct ServiceOrder {
+#[serde(rename = "ServiceOrder", rename_all = "camelCase", deny_unknown_fields)]
+pub struct Order {
     /// Name of the order and of its workload.
     pub name: OrderName,
     /// Name of the organisation that orders.
@@ -94,7 +94,7 @@ impl OrderState {
     }
 }
 
-impl ServiceOrder {
+impl Order {
     /// Returns true if the customer can use the service at `now`.
     #[must_use]
     pub fn serves(&self, now: Millis) -> bool {

@@ -21,6 +21,7 @@ pub struct ExcludedSite {
     pub keys: BTreeSet<KeyId>,
 }
 
+// Exported as `DirectiveAction`. It keeps this name here, because serde quotes it in errors, which replicas hash.
 /// The action that a directive orders.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]

@@ -2,7 +2,7 @@ use super::*;
 use verbund_identity::{Receipt, add_signature};
 use verbund_keys::{AwsVerifier, Signer as _, SoftwareKey};
 use verbund_model::Algorithm;
-use verbund_model::resource::{CoordinatorSet, Der, Order};
+use verbund_model::resource::{CoordinatorSet, Der, DirectiveAction};
 use verbund_store::fault::FaultDisk;
 use verbund_store::{Header, Store, StoreOptions};
 
@@ -17,7 +17,7 @@ fn federation(key: &SoftwareKey) -> Federation {
 
 fn exclusion(key: &SoftwareKey, site: &str) -> SignedDirective {
     let federation = federation(key);
-    let order = Order::ExcludeSite {
+    let order = DirectiveAction::ExcludeSite {
         site: SiteName::new(site).unwrap(),
         nodes: [NodeId(7)].into(),
         keys: [KeyId(Hash([7; 32]))].into(),

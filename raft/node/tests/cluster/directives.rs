@@ -283,7 +283,7 @@ async fn directive_of_unknown_coordinators_waits_until_they_are_known() {
     // The directive excludes a site that does not exist.
     let state = cluster.node(0).read_stale().0;
     let federation = &state.federation().value;
-    let order = verbund_model::resource::Order::ExcludeSite {
+    let order = verbund_model::resource::DirectiveAction::ExcludeSite {
         site: "site-9".parse().unwrap(),
         nodes: [].into(),
         keys: [].into(),

@@ -7,7 +7,7 @@ use verbund_identity::directive::{DirectiveError, to_file};
 use verbund_identity::{Directive, Envelope, Statement, add_signature};
 use verbund_keys::{AwsVerifier, Signer as _};
 use verbund_model::resource::{
-    Absence, AbsentNode, Der, LogEnd, NodeStanding, Order, Recovery, SignedDirective, SignedLogEnd, UserRole,
+    Absence, AbsentNode, Der, DirectiveAction, LogEnd, NodeStanding, Recovery, SignedDirective, SignedLogEnd, UserRole,
 };
 use verbund_model::{Command, Hash, NodeId, Refusal, UserId};
 use verbund_node::tamper::Defence;
@@ -78,7 +78,7 @@ pub fn recovery(
         predecessor,
         coordinator_set_version: federation.coordinators.version,
         issued: 1,
-        order: Order::Recover(Recovery {
+        order: DirectiveAction::Recover(Recovery {
             survivor,
             ends: ends.to_vec(),
             absent: absent.collect(),

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use verbund_machine::{AuditRecord, State};
-use verbund_model::resource::{Order, UserRole};
+use verbund_model::resource::{DirectiveAction, UserRole};
 use verbund_model::{Command, NodeId, UserId};
 use verbund_node::tamper::Defence;
 use verbund_node::{Ended, NodeHandle, NotTaken, RestoreAs, Restoring, Role};
@@ -81,7 +81,7 @@ async fn restored_node_votes_only_after_founding_a_generation() {
     let refused = cluster.node(1).take_directive(&file(&signed)).await;
     assert!(matches!(&refused, Err(NotTaken::NotRecovered { why }) if why.contains("states the loss")), "{refused:?}");
     let told = cluster.node(1).members_at_end().await.unwrap().1;
-    let Order::Recover(order) = &mut directive.order else { panic!("the directive is not a recovery") };
+    let DirectiveAction::Recover(order) = &mut directive.order else { panic!("the directive is not a recovery") };
     order.absent[0].seen = told.get(&restored).copied();
     assert!(order.absent[0].seen >= Some(index), "{told:?}");
     cluster.node(1).take_directive(&file(&sign(&cluster, &directive))).await.unwrap();

@@ -12,7 +12,9 @@ use verbund_client::{say, sign_directive};
 use verbund_identity::Directive;
 use verbund_identity::directive::{from_file, to_file};
 use verbund_machine::Impact;
-use verbund_model::resource::{Der, Millis, Order, Organisation, Proposal, RecordedDirective, SignedDirective, Site};
+use verbund_model::resource::{
+    Der, DirectiveAction, Millis, Organisation, Proposal, RecordedDirective, SignedDirective, Site,
+};
 use verbund_model::view::Kind;
 use verbund_model::{Hash, OrgName, SiteName};
 use verbund_operations::members::directive;
@@ -100,7 +102,7 @@ pub async fn begin(ui: &WebUi, input: &Input) -> Page {
 
 /// Lists all directives in force, the newest first.
 async fn past(ui: &WebUi) -> Table {
-    let row = |hash: Hash, order: &Order, issued: Millis, is_recorded: bool| -> Vec<Cell> {
+    let row = |hash: Hash, order: &DirectiveAction, issued: Millis, is_recorded: bool| -> Vec<Cell> {
         let link = Cell::link(heading(&directive::act(order)), path("/directives", &hash.to_string()));
         let state = Cell { tone: (!is_recorded).then_some(Tone::Warning), ..directive::state(is_recorded).into() };
         vec![link, order.reason().into(), local(issued).into(), state]
@@ -378,7 +380,7 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
     ];
     sections.splice(2..2, hand_over::orphans(ui));
     let title = match &directive.order {
-        Order::Recover(_) => heading(&directive::act(&directive.order)),
+        DirectiveAction::Recover(_) => heading(&directive::act(&directive.order)),
         order => t!("page-is-excluded", who = report::whom(order)),
     };
     Ok(Some(Page { title, lead: vec![state], sections, ..Page::default() }))
@@ -386,7 +388,7 @@ pub async fn held(ui: &WebUi, hash: &str) -> Result<Option<Page>, Failure> {
 
 /// Lists what is left to do, with links: secrets and findings that the excluded sites know, owners that are still members, and
 /// other issues (`open`).
-async fn left_to_do(ui: &WebUi, order: &Order, open: impl Iterator<Item = Cell>) -> Vec<Block> {
+async fn left_to_do(ui: &WebUi, order: &DirectiveAction, open: impl Iterator<Item = Cell>) -> Vec<Block> {
     let excluded: BTreeSet<SiteName> = order.sites().into_iter().map(|site| site.site).collect();
     let StillKnown { secrets, findings } = StillKnown::read(&ui.live, &excluded).await.unwrap_or_default();
     let secrets = secrets.into_iter().map(|(workload, name)| {

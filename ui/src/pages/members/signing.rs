@@ -7,7 +7,7 @@ use verbund_identity::{Directive, key_id};
 use verbund_join::counted;
 use verbund_machine::Impact;
 use verbund_model::Hash;
-use verbund_model::resource::{Federation, Order, Proposal};
+use verbund_model::resource::{DirectiveAction, Federation, Proposal};
 use verbund_model::view::Kind;
 use verbund_operations::cache::lists::Lists as _;
 use verbund_operations::members::directive::outlook::Outlook;
@@ -59,9 +59,9 @@ impl Draft<'_> {
     /// Returns a link to the form that prepares the same exclusion again.
     fn prepare_again(&self) -> Cell {
         let whom = match &self.directive.order {
-            Order::ExcludeSite { site, .. } => format!("?site={site}"),
-            Order::ExcludeOrganisation { organisation, .. } => format!("?org={organisation}"),
-            Order::Recover(_) => String::new(),
+            DirectiveAction::ExcludeSite { site, .. } => format!("?site={site}"),
+            DirectiveAction::ExcludeOrganisation { organisation, .. } => format!("?org={organisation}"),
+            DirectiveAction::Recover(_) => String::new(),
         };
         Cell::link(t!("page-prepare-again"), format!("/exclusion{whom}"))
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value, json};
 use verbund_client::failure::Failure;
-use verbund_model::catalogue::{Offer, OrderName, Parameter, ParameterType, ServiceOrder, ServicePlan};
+use verbund_model::catalogue::{Offer, Order, OrderName, Parameter, ParameterType, ServicePlan};
 use verbund_model::resource::Site;
 use verbund_model::view::Kind;
 use verbund_model::{Accepted, CatalogueName};
@@ -37,7 +37,7 @@ pub async fn placing(ui: &WebUi, entry: &str, input: &Input) -> Result<Page, Fai
 
 /// Returns the form that changes an order, or places it again. It shows what the customer asked for last.
 pub async fn changing(ui: &WebUi, name: &str, input: &Input) -> Result<Option<Page>, Failure> {
-    let Some(order) = ui.live.one_typed::<ServiceOrder>(Kind::Order, name) else { return Ok(None) };
+    let Some(order) = ui.live.one_typed::<Order>(Kind::Order, name) else { return Ok(None) };
     let before = orders::keys(ui, &Me::of(ui)).await?.and_then(|keys| OrderSpec::of(&order, &keys));
     let latest = catalogue::offer(&ui.live, &order.entry, None).await.ok().map(|(_, offer)| offer);
     let offer: Arc<Offer> = match latest.clone().filter(|_| input.has("latest") || order.state.is_abandoned()) {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use verbund_client::failure::Failure;
 use verbund_client::now;
 use verbund_model::Command;
-use verbund_model::catalogue::{MonthlyStatement, OrderName, OrderState, OrderStep, ServiceOrder};
+use verbund_model::catalogue::{MonthlyStatement, Order, OrderName, OrderState, OrderStep};
 use verbund_model::resource::{Incident, Placement, UserRole};
 use verbund_model::view::Kind;
 use verbund_operations::services::catalogue;
@@ -30,7 +30,7 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
     let (me, now, wanted, state) = (Me::of(ui), now(), input.get("q").to_lowercase(), input.get("state"));
     let (own, scope) = orders::scope(&me, input);
     let sorted = ui.live.derived(format!("orders of {own:?}"), &[Kind::Order], || {
-        let mut all = ui.live.typed::<ServiceOrder>(Kind::Order);
+        let mut all = ui.live.typed::<Order>(Kind::Order);
         all.retain(|order| own.is_none_or(|own| [&order.customer, &order.provider].contains(&own)));
         all.sort_by_cached_key(|order| (Due::of(order, now).is_none(), order.state.is_final(), Reverse(order.since)));
         all
@@ -43,7 +43,7 @@ pub fn list(ui: &WebUi, input: &Input) -> Page {
     });
     let (count, from) = (all.len(), search::first_row(input));
 
-    let row = |order: &&Arc<ServiceOrder>| {
+    let row = |order: &&Arc<Order>| {
         vec![
             Cell::link(order.name.as_str(), path("/orders", order.name.as_str())),
             Cell::link(order.entry.as_str(), path("/catalogue", order.entry.as_str())),
@@ -167,7 +167,7 @@ fn providers_work(found: &Found) -> Option<Section> {
     Some(section("work", t!("page-waiting-me"), blocks))
 }
 
-fn sealed(order: &ServiceOrder, keys: &OrderKeys) -> Vec<Section> {
+fn sealed(order: &Order, keys: &OrderKeys) -> Vec<Section> {
     let mut sections = Vec::new();
     if let Some(access) = keys.access(order).filter(|_| order.serves(now())) {
         let rows = access.into_iter().map(|(name, value)| (name, value.into())).collect();
@@ -185,7 +185,7 @@ fn sealed(order: &ServiceOrder, keys: &OrderKeys) -> Vec<Section> {
     sections
 }
 
-fn costs(ui: &WebUi, order: &ServiceOrder) -> Option<Section> {
+fn costs(ui: &WebUi, order: &Order) -> Option<Section> {
     let all = ui.live.typed_below::<MonthlyStatement>(Kind::Statement, &format!("{}.", order.name));
     let last = verbund_operations::services::order::statement::at(all.last()?, now());
     let mut blocks = vec![facts(view::sums(&last)), Block::Table(listing(t!("page-order-costs"), view::lines(&last)))];

@@ -8,7 +8,7 @@ use verbund_client::exit::Exit;
 use verbund_client::failure::Failure;
 use verbund_identity::Directive;
 use verbund_machine::Impact;
-use verbund_model::resource::Order;
+use verbund_model::resource::DirectiveAction;
 use verbund_texts::t;
 
 use crate::members::directive;
@@ -71,14 +71,14 @@ pub fn check_impact(impact: &Impact, accepts_quorum_loss: bool) -> Result<(), Fa
 pub(super) fn excluding(directive: &Directive) -> Option<WantedExclusion> {
     let (reason, accept_quorum_loss) = (directive.order.reason().to_owned(), directive.accept_quorum_loss);
     match &directive.order {
-        Order::ExcludeSite { site, .. } => {
+        DirectiveAction::ExcludeSite { site, .. } => {
             Some(WantedExclusion::ExcludeSite { site: site.clone(), reason, accept_quorum_loss })
         }
-        Order::ExcludeOrganisation { organisation, .. } => Some(WantedExclusion::ExcludeOrganisation {
+        DirectiveAction::ExcludeOrganisation { organisation, .. } => Some(WantedExclusion::ExcludeOrganisation {
             organisation: organisation.clone(),
             reason,
             accept_quorum_loss,
         }),
-        Order::Recover(_) => None,
+        DirectiveAction::Recover(_) => None,
     }
 }

@@ -8,7 +8,7 @@ use serde::Serialize;
 use verbund_client::failure::Failure;
 use verbund_client::{from_resource, now};
 use verbund_model::catalogue::{
-    CatalogueVersion, Decimal, LifeCycle, MonthlyStatement, Offer, OfferVersion, ServiceOrder, availability,
+    CatalogueVersion, Decimal, LifeCycle, MonthlyStatement, Offer, OfferVersion, Order, availability,
 };
 use verbund_model::resource::{
     Cluster, Contact, Evidence, EvidenceKind, EvidenceSubject, Land, Millis, Organisation, Placement, Site,
@@ -176,7 +176,7 @@ async fn usage(
         placements.iter().map(|one| (&one.workload, &**one)).collect();
 
     let mut usage = BTreeMap::<CatalogueName, Usage>::new();
-    for order in lists.selected(Kind::Order, selector, |order: &ServiceOrder| fits(&order.entry)).await? {
+    for order in lists.selected(Kind::Order, selector, |order: &Order| fits(&order.entry)).await? {
         let usage = usage.entry(order.entry.clone()).or_default();
         usage.drill = usage.drill.max(order.drill.map(|drill| drill.at));
         let placement = placements.get(order.shared_workload.as_ref().unwrap_or(&order.name));

@@ -8,7 +8,7 @@ use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::{Change, Client};
 use verbund_identity::Precondition;
-use verbund_model::catalogue::{OfferVersion, OrderName, OrderState, OrderStep, ServiceOrder};
+use verbund_model::catalogue::{OfferVersion, Order, OrderName, OrderState, OrderStep};
 use verbund_model::{CatalogueName, OrgName, PlanName, SiteName};
 use verbund_texts::{listed, t};
 
@@ -44,7 +44,7 @@ impl std::fmt::Debug for OrderSpec {
 impl OrderSpec {
     /// Returns what the customer asked for last, or `None` if the keys cannot open it.
     #[must_use]
-    pub fn of(order: &ServiceOrder, keys: &OrderKeys) -> Option<Self> {
+    pub fn of(order: &Order, keys: &OrderKeys) -> Option<Self> {
         let (version, plan, request) = latest(order);
         Some(Self {
             customer: Some(order.customer.clone()),
@@ -58,7 +58,7 @@ impl OrderSpec {
 
     /// Returns true if the customer has asked for exactly this, and the present provider can read it.
     #[must_use]
-    pub fn is_that_of(&self, order: &ServiceOrder, keys: &OrderKeys) -> bool {
+    pub fn is_that_of(&self, order: &Order, keys: &OrderKeys) -> bool {
         let is_same = |now: Self| {
             (&now.entry, &now.plan, &now.consent, &now.request)
                 == (&self.entry, &self.plan, &self.consent, &self.request)

@@ -13,7 +13,7 @@ use verbund_api::ProblemKind;
 use verbund_client::failure::Failure;
 use verbund_client::{Client, now};
 use verbund_model::WorkloadName;
-use verbund_model::catalogue::{Offer, OrderName, OrderState, OrderStep, ServiceOrder};
+use verbund_model::catalogue::{Offer, Order, OrderName, OrderState, OrderStep};
 use verbund_model::resource::Workload;
 use verbund_model::view::Kind;
 use verbund_texts::t;
@@ -47,7 +47,7 @@ pub enum Progress {
 }
 
 /// Returns why an order needs no work.
-fn idle(order: &ServiceOrder, due: Option<Due>) -> Progress {
+fn idle(order: &Order, due: Option<Due>) -> Progress {
     let name = order.name.as_str();
     Progress::Idle(match due {
         Some(Due::Approval) => t!("order-needs-approval", order = name),
@@ -126,7 +126,7 @@ impl Provider<'_> {
     /// Reads an order. Fails if it is of another entry or provider.
     async fn own(self, name: &OrderName) -> Result<(Found, OrderKeys), Failure> {
         let (found, keys) = (Found::read(self.client, name).await?, OrderKeys::open(self.client).await?);
-        let ServiceOrder { entry, provider, .. } = &found.order;
+        let Order { entry, provider, .. } = &found.order;
         if (entry, provider) != (&self.delivery.entry, &keys.organisation) {
             let problem =
                 t!("delivery-other-order", order = name.as_str(), entry = entry.as_str(), provider = provider.as_str());
@@ -238,7 +238,7 @@ impl Provider<'_> {
 
     /// Returns the workload to which the recipe applies. The template may be that of a later version by now, so an order
     /// that keeps its version keeps its own workload.
-    async fn original(self, order: &ServiceOrder, keys: &OrderKeys, offer: &Offer) -> Result<Arc<Workload>, Failure> {
+    async fn original(self, order: &Order, keys: &OrderKeys, offer: &Offer) -> Result<Arc<Workload>, Failure> {
         let own = self.client.named(Kind::Workload, order.name.as_str()).await?;
         if let Some(own) = own.filter(|_| order.activated.is_some() && offer.version == order.version) {
             return Ok(own);
@@ -250,7 +250,7 @@ impl Provider<'_> {
 
     /// Returns the order's access data. Fails if the workload has a password that is missing there, because new access
     /// data would replace the customer's only copy by a wrong one.
-    async fn known_access(self, order: &ServiceOrder, keys: &OrderKeys) -> Result<Access, Failure> {
+    async fn known_access(self, order: &Order, keys: &OrderKeys) -> Result<Access, Failure> {
         let known = keys.access(order).unwrap_or_default();
         for name in self.delivery.unknown_secrets(&known) {
             if secret::find(self.client, &order.name, &name).await?.is_some() {

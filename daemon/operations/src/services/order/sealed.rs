@@ -10,7 +10,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource};
 use verbund_keys::{Opener as _, SharedKey};
 use verbund_machine::limits::MAX_ORDER_PART_BYTES;
-use verbund_model::catalogue::{OrderName, SealedPart, ServiceOrder};
+use verbund_model::catalogue::{Order, OrderName, SealedPart};
 use verbund_model::resource::Der;
 use verbund_model::view::Resource;
 use verbund_model::{FederationId, OrgName, PublicKey};
@@ -44,7 +44,7 @@ impl<'a> Place<'a> {
     }
 
     #[must_use]
-    pub const fn access(order: &'a ServiceOrder) -> Self {
+    pub const fn access(order: &'a Order) -> Self {
         Self { order: &order.name, customer: &order.customer, part: "access" }
     }
 
@@ -96,18 +96,18 @@ impl OrderKeys {
 
     /// Opens the request of an order, or that of its wanted change.
     #[must_use]
-    pub fn request(&self, order: &ServiceOrder, part: &SealedPart) -> Option<OrderRequest> {
+    pub fn request(&self, order: &Order, part: &SealedPart) -> Option<OrderRequest> {
         self.opened(Place::request(&order.name, &order.customer), part)
     }
 
     #[must_use]
-    pub fn access(&self, order: &ServiceOrder) -> Option<Access> {
+    pub fn access(&self, order: &Order) -> Option<Access> {
         self.opened(Place::access(order), order.access.as_ref()?)
     }
 
     /// Replaces the sealed parts of an order's resource by their content, as far as they can be opened.
     pub fn unseal(&self, resource: &mut Resource) -> Result<(), Failure> {
-        let order: ServiceOrder = from_resource(resource)?;
+        let order: Order = from_resource(resource)?;
         if let Some(request) = self.request(&order, &order.request) {
             resource.spec["request"] = json!(request);
         }

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use verbund_client::failure::Failure;
 use verbund_client::now;
 use verbund_model::OrgName;
-use verbund_model::catalogue::{OrderName, ServiceOrder};
+use verbund_model::catalogue::{Order, OrderName};
 use verbund_model::view::Kind;
 use verbund_texts::t;
 
@@ -86,9 +86,9 @@ impl Provider<'_> {
 
     /// Returns the orders that need work, but not a person.
     fn due(self, mirror: &Mirror, own: &OrgName) -> BTreeSet<OrderName> {
-        let (now, mut orders) = (now(), mirror.typed::<ServiceOrder>(Kind::Order));
+        let (now, mut orders) = (now(), mirror.typed::<Order>(Kind::Order));
         orders.retain(|order| order.entry == self.delivery.entry && order.provider == *own);
-        let is_due = |order: &ServiceOrder| Due::of(order, now).is_some_and(|due| !due.needs_a_person(order));
+        let is_due = |order: &Order| Due::of(order, now).is_some_and(|due| !due.needs_a_person(order));
         orders.iter().filter(|order| is_due(order)).map(|order| order.name.clone()).collect()
     }
 }

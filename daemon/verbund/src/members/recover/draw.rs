@@ -8,7 +8,7 @@ use verbund_client::failure::Failure;
 use verbund_client::{now, open_author, say, sign_directive};
 use verbund_identity::Directive;
 use verbund_identity::directive::{SCHEMA, to_file};
-use verbund_model::resource::{Absence, AbsentNode, Der, Order, Recovery, SignedDirective};
+use verbund_model::resource::{Absence, AbsentNode, Der, DirectiveAction, Recovery, SignedDirective};
 use verbund_operations::members::coordinators::CoordinatorNames;
 use verbund_operations::members::directive;
 use verbund_texts::t;
@@ -84,7 +84,7 @@ fn directive(found: &Assessment, wanted: &FederationRecover) -> Result<Directive
         predecessor,
         coordinator_set_version: found.answered.first().map_or(0, |view| view.coordinator_set_version),
         issued: now(),
-        order: Order::Recover(recovery),
+        order: DirectiveAction::Recover(recovery),
         accept_quorum_loss: true,
     };
     // This checks that there is a reason, and that no log is longer than the survivor's.

@@ -2,7 +2,7 @@
 
 use verbund_client::failure::Failure;
 use verbund_client::{Client, from_resource, now, say};
-use verbund_model::catalogue::{MonthlyStatement, ServiceOrder};
+use verbund_model::catalogue::{MonthlyStatement, Order};
 use verbund_model::resource::Incident;
 use verbund_model::view::{Kind, Resource};
 use verbund_operations::cache::lists::Lists as _;
@@ -16,7 +16,7 @@ use verbund_view::{Table, clean_text, focus, offers, orders};
 use crate::output::print_bytes;
 
 /// Returns the reader's keys if the reader's organisation is a party to the order. Says why, if the reader lacks them.
-async fn keys(client: &Client, order: &ServiceOrder) -> Option<OrderKeys> {
+async fn keys(client: &Client, order: &Order) -> Option<OrderKeys> {
     client.own_organisation().await.filter(|own| [&order.customer, &order.provider].contains(&own))?;
     let opened = OrderKeys::open(client).await;
     opened.inspect_err(|failure| say(&t!("order-stays-sealed", reason = failure.problem()))).ok()
@@ -28,11 +28,11 @@ pub async fn unseal(client: &Client, resource: &mut Resource) -> Result<(), Fail
 }
 
 /// Describes an order with its requests, as a person must see it before approving it.
-pub async fn summary(client: &Client, order: &ServiceOrder) -> String {
+pub async fn summary(client: &Client, order: &Order) -> String {
     with_requests(order, keys(client, order).await.as_ref())
 }
 
-fn with_requests(order: &ServiceOrder, keys: Option<&OrderKeys>) -> String {
+fn with_requests(order: &Order, keys: Option<&OrderKeys>) -> String {
     let mut text = format!("{}\n\n{}", orders::meaning(order), orders::facts(order).render());
     let wanted = order.wanted.iter().map(|wanted| (t!("order-wanted"), &wanted.request));
     for (title, part) in [(t!("order-request"), &order.request)].into_iter().chain(wanted) {
@@ -69,7 +69,7 @@ async fn service(client: &Client, entry: &Entry) -> Result<Option<String>, Failu
     ))
 }
 
-async fn order(client: &Client, order: &ServiceOrder) -> Result<String, Failure> {
+async fn order(client: &Client, order: &Order) -> Result<String, Failure> {
     let keys = keys(client, order).await;
     let mut text = with_requests(order, keys.as_ref());
     if let Some(access) = keys.and_then(|keys| keys.access(order)) {

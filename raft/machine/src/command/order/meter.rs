@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use verbund_model::catalogue::{
-    Decimal, Health, Measure, Meter, MonthlyStatement, OrderName, OrderState, ServiceOrder, StatementLine, Unit,
+    Decimal, Health, Measure, Meter, MonthlyStatement, Order, OrderName, OrderState, StatementLine, Unit,
 };
 use verbund_model::local::Month;
 use verbund_model::phrase::{self};
@@ -116,7 +116,7 @@ impl CommandContext<'_> {
     }
 
     /// Returns a line for each price of the order's plan. Only the first plan charges `once`.
-    fn lines_of(&self, order: &ServiceOrder, is_first: bool) -> Vec<StatementLine> {
+    fn lines_of(&self, order: &Order, is_first: bool) -> Vec<StatementLine> {
         let plan = self.state.offer(&order.entry, &order.version).and_then(|offer| offer.plan(&order.plan).cloned());
         let prices = plan.into_iter().flat_map(|plan| plan.prices);
         let lines = prices.filter_map(|price| {
@@ -137,7 +137,7 @@ impl CommandContext<'_> {
     }
 
     /// Returns what counts for an order from now on. Nothing does while its provider is excluded.
-    fn meter_of(&self, order: &ServiceOrder, before: Option<&Meter>) -> Option<Meter> {
+    fn meter_of(&self, order: &Order, before: Option<&Meter>) -> Option<Meter> {
         let (service_until, storage_until) = match order.state {
             _ if order.activated.is_none() || !self.is_member(&order.provider) => return None,
             OrderState::Active => (None, None),
@@ -170,7 +170,7 @@ impl CommandContext<'_> {
         })
     }
 
-    fn health_of(&self, order: &ServiceOrder, before: Option<&Meter>) -> Health {
+    fn health_of(&self, order: &Order, before: Option<&Meter>) -> Health {
         let workload = order.shared_workload.as_ref().unwrap_or(&order.name);
         let is_up = |copy: &PlacedCopy| {
             let is_gone = self.is_lost(&copy.cluster) || self.state.is_at_excluded_site(&copy.cluster);
@@ -217,7 +217,7 @@ impl CommandContext<'_> {
     /// Sets the quantity of a reported unit for a whole month. For a closed month, the running statement gets the difference.
     pub(super) fn report_usage(
         &mut self,
-        order: &ServiceOrder,
+        order: &Order,
         unit: &UnitName,
         quantity: Decimal,
         month: Option<Month>,
@@ -232,7 +232,7 @@ impl CommandContext<'_> {
         let corrects = month.filter(|month| *month != running.month);
         let (mut line, billed) = self.reported_so_far(&running, unit, corrects)?;
         if billed == quantity.millionths() {
-            return Ok(Accepted::Unchanged { version: self.existing::<ServiceOrder>(&order.name)?.version });
+            return Ok(Accepted::Unchanged { version: self.existing::<Order>(&order.name)?.version });
         }
 
         line.corrects = corrects;
@@ -318,12 +318,12 @@ impl CommandContext<'_> {
         if self.state.workload(name).is_none() {
             self.state.index.incidents.of(name).iter().for_each(|incident| self.delete::<Incident>(incident));
         }
-        self.delete::<ServiceOrder>(name);
+        self.delete::<Order>(name);
         self.forget_versions(&order.entry);
     }
 }
 
-fn empty_statement(order: &ServiceOrder, now: Millis) -> MonthlyStatement {
+fn empty_statement(order: &Order, now: Millis) -> MonthlyStatement {
     MonthlyStatement {
         order: order.name.clone(),
         month: Month::of(now),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use verbund_model::catalogue::{Offer, OrderName, OrderState, ServiceOrder};
+use verbund_model::catalogue::{Offer, Order, OrderName, OrderState};
 use verbund_model::phrase::{self};
 use verbund_model::resource::{Consent, Workload};
 use verbund_model::{CatalogueName, OrgName, Refusal, WorkloadName};
@@ -12,7 +12,7 @@ use crate::state::State;
 
 impl State {
     /// Returns the order with this name, unless it has ended.
-    pub(crate) fn open_order(&self, name: &OrderName) -> Option<&ServiceOrder> {
+    pub(crate) fn open_order(&self, name: &OrderName) -> Option<&Order> {
         self.order(name).map(|held| &held.value).filter(|order| !order.state.is_final())
     }
 
@@ -85,12 +85,12 @@ impl CommandContext<'_> {
                 }
                 OrderState::Waiting => self.entering(order, OrderState::Withdrawn, None),
                 _ if order.serves(self.now) && self.is_member(&order.customer) => {
-                    ServiceOrder { wanted: None, ..order.clone() }
+                    Order { wanted: None, ..order.clone() }
                 }
                 OrderState::Retained if has_provider => continue,
                 _ => self.ending(order),
             };
-            self.put_order(ServiceOrder { provider_excluded: !has_provider, ..next });
+            self.put_order(Order { provider_excluded: !has_provider, ..next });
         }
     }
 
@@ -114,12 +114,7 @@ impl CommandContext<'_> {
     pub(crate) fn hand_orders_over(&mut self, workload: &WorkloadName, from: &OrgName, to: &OrgName) {
         for name in self.state.index.orders.sharing.of(workload).update(workload.clone()) {
             if let Some(order) = self.state.open_order(&name).filter(|order| order.provider == *from) {
-                self.put(ServiceOrder {
-                    provider: to.clone(),
-                    provider_excluded: false,
-                    access: None,
-                    ..order.clone()
-                });
+                self.put(Order { provider: to.clone(), provider_excluded: false, access: None, ..order.clone() });
             }
         }
     }

@@ -8,8 +8,8 @@ use verbund_machine::{Held, State};
 use verbund_model::instant::civil;
 use verbund_model::local::{Weekday, day_at};
 use verbund_model::resource::{
-    Cause, Consent, CopyPhase, CopyReport, CopyRole, Der, DirectiveSignature, DistanceClass, Evidence, EvidenceKind,
-    EvidenceSubject, FailoverAuthority, FenceLevel, Freeze, LicenceVeto, Maintenance, Mode, Order, PlacedCopy,
+    Cause, Consent, CopyPhase, CopyReport, CopyRole, Der, DirectiveAction, DirectiveSignature, DistanceClass, Evidence,
+    EvidenceKind, EvidenceSubject, FailoverAuthority, FenceLevel, Freeze, LicenceVeto, Maintenance, Mode, PlacedCopy,
     Recipient, Sealed, SealedSecret, SignedDirective, SignedFinding, Standby, Standing, VoterFinding, Window, Workload,
     WorkloadSpec,
 };
@@ -110,7 +110,7 @@ impl Generator {
     }
 
     /// Returns the next directive with this order.
-    fn directive(&mut self, scenario: &Scenario, order: Order) -> Command {
+    fn directive(&mut self, scenario: &Scenario, order: DirectiveAction) -> Command {
         let state = &scenario.federation.state;
         let federation = &state.federation().value;
         // A directive is only recorded if its author was allowed to submit it.
@@ -508,7 +508,7 @@ impl Generator {
                     (author, Command::RecordDirective { directive: signed })
                 } else {
                     let (site, reason) = (name(&self.fresh("geist")), "nie dagewesen".to_owned());
-                    let order = Order::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason };
+                    let order = DirectiveAction::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason };
                     (author, self.directive(scenario, order))
                 }
             }

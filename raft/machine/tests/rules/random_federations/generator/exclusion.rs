@@ -3,7 +3,8 @@
 use verbund_identity::{Directive, key_id, sha256};
 use verbund_machine::State;
 use verbund_model::resource::{
-    Der, DirectiveSignature, ExcludedSite, NodeStanding, Order, Organisation, SignedDirective, Site, Standing, UserRole,
+    Der, DirectiveAction, DirectiveSignature, ExcludedSite, NodeStanding, Organisation, SignedDirective, Site,
+    Standing, UserRole,
 };
 use verbund_model::{Command, Hash, KeyId, OrgName, SiteName};
 
@@ -96,7 +97,7 @@ impl Generator {
 
     /// Returns an order. Most orders name members that are already excluded or unknown. If many members were really
     /// excluded, nobody could act.
-    fn order(&mut self, state: &State) -> Option<Order> {
+    fn order(&mut self, state: &State) -> Option<DirectiveAction> {
         let reason = format!("Schlüssel entwendet ({})", self.random.below(1000));
         let here = |site: &Site| site.standing != Standing::Excluded && site.name.as_str() != "nord";
         let names = |fits: &dyn Fn(&Site) -> bool| -> Vec<SiteName> {
@@ -116,27 +117,33 @@ impl Generator {
             0 if organisations.len() > 4 => {
                 let organisation = self.random.pick(&organisations)?.clone();
                 let (sites, keys) = (vec![], [].into());
-                Some(Order::ExcludeOrganisation { organisation, below: [].into(), sites, keys, reason })
+                Some(DirectiveAction::ExcludeOrganisation { organisation, below: [].into(), sites, keys, reason })
             }
             1..=3 if sites.len() > 5 => {
                 let site = self.random.pick(&sites)?.clone();
                 let nodes = state.nodes().filter(|node| node.value.site == site).map(|node| node.value.id);
                 let nodes = if self.random.chance(50) { nodes.collect() } else { [].into() };
-                Some(Order::ExcludeSite { site, nodes, keys: [self.new256().id].into(), reason })
+                Some(DirectiveAction::ExcludeSite { site, nodes, keys: [self.new256().id].into(), reason })
             }
             4..=6 if !gone.is_empty() => {
                 let site = self.random.pick(&gone)?.clone();
-                Some(Order::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason })
+                Some(DirectiveAction::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason })
             }
             7 => {
                 let organisation = name(&self.fresh("unbekannt"));
                 let site = ExcludedSite { site: name(&self.fresh("geist")), nodes: [].into(), keys: [].into() };
                 let below = [].into();
-                Some(Order::ExcludeOrganisation { organisation, below, sites: vec![site], keys: [].into(), reason })
+                Some(DirectiveAction::ExcludeOrganisation {
+                    organisation,
+                    below,
+                    sites: vec![site],
+                    keys: [].into(),
+                    reason,
+                })
             }
             _ => {
                 let (site, key) = (name(&self.fresh("geist")), self.new256().id);
-                Some(Order::ExcludeSite { site, nodes: [].into(), keys: [key].into(), reason })
+                Some(DirectiveAction::ExcludeSite { site, nodes: [].into(), keys: [key].into(), reason })
             }
         }
     }

@@ -3,7 +3,7 @@ use verbund_client::sign_directive;
 use verbund_identity::Directive;
 use verbund_keys::{Author, Signer as _, SoftwareKey};
 use verbund_model::Algorithm;
-use verbund_model::resource::Order;
+use verbund_model::resource::DirectiveAction;
 
 use super::*;
 
@@ -35,7 +35,7 @@ impl Scene {
             predecessor: self.federation.id.0,
             coordinator_set_version: 1,
             issued: 1,
-            order: Order::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason },
+            order: DirectiveAction::ExcludeSite { site, nodes: [].into(), keys: [].into(), reason },
             accept_quorum_loss: false,
         };
         Content::new(SignedDirective { payload: Der(directive.to_payload()), signatures: Vec::new() }).unwrap()
